@@ -43,8 +43,8 @@ Init ==
   /\ id = Never /\ reported = FALSE
 
 Tick == real < MaxTime /\ real' = real + 1 /\ UNCHANGED <<error, jumpedTo, log, client>>
-GoWrong == jumpedTo = Never /\ error' \in {Jump, -Jump} /\ jumpedTo' = real + error' /\ UNCHANGED <<real, log, client>>
-Correct == error # 0 /\ error' = 0 /\ UNCHANGED <<real, jumpedTo, log, client>>
+JumpClock == jumpedTo = Never /\ error' \in {Jump, -Jump} /\ jumpedTo' = real + error' /\ UNCHANGED <<real, log, client>>
+CorrectClock == error # 0 /\ error' = 0 /\ UNCHANGED <<real, jumpedTo, log, client>>
 
 Append(t) ==
   /\ now' = Max(now, t) /\ horizon' = Max(horizon, now' - Lifetime) /\ token' = Max(token, now')
@@ -61,7 +61,7 @@ Rewind(t) ==
      /\ closed' = closed \cup {i \in recent \cup wrong : i < horizon}
      /\ UNCHANGED <<clocks, token, client>>
 
-Next == Tick \/ GoWrong \/ Correct \/ Create \/ Inquire \/ \E t \in Stamps : Append(t) \/ Rewind(t)
+Next == Tick \/ JumpClock \/ CorrectClock \/ Create \/ Inquire \/ \E t \in Stamps : Append(t) \/ Rewind(t)
 Spec == Init /\ [][Next]_vars
 
 ForgottenForever == reported => Forgotten(id)

@@ -21,7 +21,7 @@ CONSTANTS
   Losses,     \* how many databases may lose a prepared transaction
   Operators,  \* whether an operator may resolve branches
   Pushes,     \* whether the dispatcher delivers
-  Asks,       \* whether participants in doubt inquire
+  Inquires,       \* whether participants in doubt inquire
   Lossy,      \* whether deliveries can be lost permanently (otherwise they are only late)
   Broken      \* the deliberately broken rule; "none" for the real protocol
 
@@ -70,8 +70,8 @@ Remembered == log # <<>> /\ ~forgotten
 
 Enlisted == {b \in Branch : enlisted[b] # "no"}
 Called == {b \in Branch : called[b] # "no"}
-Answered == {b \in Branch : called[b] \in {"prepared", "silent"}}
-Named == IF carries THEN Answered ELSE {}
+Responded == {b \in Branch : called[b] \in {"prepared", "silent"}}
+Named == IF carries THEN Responded ELSE {}
 
 Entry == [named : SUBSET Branch, votes : SUBSET Branch, term : 1..MaxTerm]
 
@@ -106,25 +106,25 @@ Call(b) ==
   /\ called' = [called EXCEPT ![b] = "called"]
   /\ UNCHANGED <<logVars, client, carries, told, participantVars, msgs>>
 
-Hears == Undecided /\ (client = "working" \/ ~carries)
+AcceptsResponses == Undecided /\ (client = "working" \/ ~carries)
 
 (* The response carries the vote. *)
-HearVote(b) ==
-  /\ Hears /\ called[b] = "called" /\ Sent("prepared", b)
+ReceiveVote(b) ==
+  /\ AcceptsResponses /\ called[b] = "called" /\ Sent("prepared", b)
   /\ called' = [called EXCEPT ![b] = "prepared"]
   /\ UNCHANGED <<logVars, client, carries, told, participantVars, msgs>>
 
 (* The response has no vote: the local transaction stays open. *)
-HearSilence(b) ==
-  /\ Rounds /\ Hears /\ called[b] = "called" /\ b \in open
+ReceiveNoVote(b) ==
+  /\ Rounds /\ AcceptsResponses /\ called[b] = "called" /\ b \in open
   /\ called' = [called EXCEPT ![b] = "silent"]
   /\ told' = IF Holds THEN [told EXCEPT ![b] = 1] ELSE told
   /\ UNCHANGED <<logVars, client, carries, participantVars, msgs>>
 
 (* The response to a later call, whose work is in the same local transaction. A
    call that arrives after the vote is rejected, which is not a step. *)
-HearContinued(b) ==
-  /\ Holds /\ Hears /\ called[b] = "silent" /\ told[b] = 1
+ReceiveContinuation(b) ==
+  /\ Holds /\ AcceptsResponses /\ called[b] = "silent" /\ told[b] = 1
   /\ written[b] >= 2 \/ (db[b] = "prepared" /\ Breaks("answers a call after the vote"))
   /\ told' = [told EXCEPT ![b] = 2]
   /\ UNCHANGED <<logVars, called, client, carries, participantVars, msgs>>
@@ -132,23 +132,23 @@ HearContinued(b) ==
 (* The initiator requests the commit. The body is now fixed and may be resent to
    any node. A call without a usable response may have prepared work, so it makes
    the transaction rollback-only. *)
-AskCommit ==
-  /\ Undecided /\ client = "working" /\ Answered # {}
-  /\ \/ carries' = TRUE /\ (Called = Answered \/ Breaks("commits in spite of a lost call"))
+RequestCommit ==
+  /\ Undecided /\ client = "working" /\ Responded # {}
+  /\ \/ carries' = TRUE /\ (Called = Responded \/ Breaks("commits in spite of a lost call"))
      \/ carries' = FALSE /\ begun /\ Called \subseteq Enlisted
   /\ client' = "asking"
   /\ UNCHANGED <<logVars, called, told, participantVars, msgs>>
 
 (* Every node definitely rejected the commit (503), so no node has the list. The
    initiator reports an abort without a decision. *)
-GiveUp ==
+AbortLocally ==
   /\ Undecided /\ (client = "asking" \/ (client = "taken" /\ Breaks("gives up what a node has taken")))
   /\ client' = "gave up"
   /\ UNCHANGED <<logVars, called, carries, told, participantVars, msgs>>
 
 (* The outcomes that a client may receive in this state. A lost response and a
    retry at another node are not steps, because they change no state. *)
-Answers ==
+Responses ==
   (IF log = <<>> THEN {} ELSE {Decision})
     \cup (IF client = "gave up" THEN {"abort"} ELSE {})
     \cup (IF Breaks("answers before it is applied") /\ inFlight # {} THEN {"commit"} ELSE {})
@@ -174,7 +174,7 @@ Enlist(b) ==
 
 (* The voting round: the node that received the commit requests the votes of the
    silent branches. The round is not logged; a retry starts a new one. *)
-AskVote(b) ==
+RequestVote(b) ==
   /\ Rounds /\ Undecided /\ client \in {"asking", "taken"}
   /\ (b \in Named /\ called[b] = "silent") \/ enlisted[b] = "silent"
   /\ client' = "taken" /\ Send("prepare", b)
@@ -312,7 +312,7 @@ Ended(b) == IF Holds /\ told[b] > 0 THEN gone \cup {b} ELSE gone
 (* The instance that holds the branch open dies, and its database rolls back. A
    new process at the same URL may receive the first call again and reopen the
    branch, but it is not the instance whose vote is requested. *)
-Vanish(b) ==
+CrashHolder(b) ==
   /\ Holds /\ b \in open
   /\ open' = open \ {b} /\ written' = [written EXCEPT ![b] = 0] /\ gone' = Ended(b)
   /\ UNCHANGED <<logVars, clientVars, db, lost, msgs>>
@@ -326,7 +326,7 @@ Disconnect(b) ==
 (* The held branch reaches its deadline before its vote is requested. The
    instance remembers the rollback and does not reopen the branch for a duplicate
    call. *)
-EndHeld(b) ==
+ExpireHeld(b) ==
   /\ Holds /\ b \in open /\ ~Breaks("holds a branch for ever")
   /\ open' = open \ {b} /\ written' = [written EXCEPT ![b] = 0]
   /\ gone' = IF Breaks("opens again what it has ended") THEN gone ELSE Ended(b)
@@ -360,7 +360,7 @@ Refuse(b) ==
   /\ UNCHANGED <<logVars, clientVars, open, lost, written, gone>>
 
 (* R6: "not found" does not prove a commit; the fence row does. *)
-CarryOutCommit(b) ==
+CommitBranch(b) ==
   /\ Sent("commit", b)
   /\ \/ db[b] = "prepared" /\ db' = [db EXCEPT ![b] = "committed"] /\ Send("done", b)
      \/ db[b] = "committed" /\ db' = db /\ Send("done", b)
@@ -368,7 +368,7 @@ CarryOutCommit(b) ==
         /\ Send(IF Breaks("takes not found for done") THEN "done" ELSE "hazard", b)
   /\ UNCHANGED <<logVars, clientVars, open, lost, written, gone>>
 
-CarryOutAbort(b) ==
+AbortBranch(b) ==
   /\ Sent("abort", b) /\ db[b] # "committed"
   /\ db' = [db EXCEPT ![b] = IF Breaks("aborts without a tombstone") THEN "nothing" ELSE "tombstone"]
   /\ Send("done", b)
@@ -379,7 +379,7 @@ CarryOutAbort(b) ==
    enlist, or if the identifier is too old to be committed. An active transaction
    is pending, which is not a step. *)
 Inquire(b) ==
-  /\ Asks /\ db[b] = "prepared"
+  /\ Inquires /\ db[b] = "prepared"
   /\ \/ Remembered /\ b \in List /\ Send(Decision, b)
      \/ Remembered /\ b \notin List /\ ~Breaks("leaves out whom a decision does not name") /\ Send("abort", b)
      \/ forgotten /\ Send("abort", b)
@@ -391,7 +391,7 @@ Inquire(b) ==
 (* The branch has expired by its own clock and the transaction is unknown: the
    abort is logged before the response is sent. *)
 InquireExpired(b) ==
-  /\ Asks /\ db[b] = "prepared" /\ Undecided /\ ~begun /\ ~old
+  /\ Inquires /\ db[b] = "prepared" /\ Undecided /\ ~begun /\ ~old
   /\ Decide("abort", {}) /\ Send("abort", b)
   /\ UNCHANGED <<forgotten, closed, old, activeVars, clientVars, participantVars>>
 
@@ -403,31 +403,31 @@ LosePrepared(b) ==
   /\ UNCHANGED <<logVars, clientVars, open, written, gone, msgs>>
 
 (* A unilateral rollback, which R8 forbids. *)
-RollBackAlone(b) ==
+HeuristicRollback(b) ==
   /\ Breaks("rolls back a prepared branch alone") /\ db[b] = "prepared"
   /\ db' = [db EXCEPT ![b] = "nothing"]
   /\ UNCHANGED <<logVars, clientVars, open, lost, written, gone, msgs>>
 
 -----------------------------------------------------------------------------
 Next ==
-  \/ AskCommit \/ GiveUp
+  \/ RequestCommit \/ AbortLocally
   \/ Begin \/ ProposeCommit \/ Apply \/ Abort \/ LoseLeader
   \/ PassDeadline \/ PassLifetime \/ Expire \/ Forget
   \/ \E b \in Branch :
-       \/ Call(b) \/ HearVote(b) \/ HearSilence(b) \/ Enlist(b) \/ AskVote(b)
+       \/ Call(b) \/ ReceiveVote(b) \/ ReceiveNoVote(b) \/ Enlist(b) \/ RequestVote(b)
        \/ Deliver(b) \/ LoseDelivery(b) \/ Acknowledge(b) \/ ReportHazard(b) \/ Resolve(b)
-       \/ HearContinued(b) \/ Continue(b) \/ Vanish(b) \/ Disconnect(b) \/ EndHeld(b)
+       \/ ReceiveContinuation(b) \/ Continue(b) \/ CrashHolder(b) \/ Disconnect(b) \/ ExpireHeld(b)
        \/ Execute(b) \/ Prepare(b) \/ RollBack(b) \/ Refuse(b)
-       \/ CarryOutCommit(b) \/ CarryOutAbort(b) \/ Inquire(b) \/ InquireExpired(b)
-       \/ LosePrepared(b) \/ RollBackAlone(b)
+       \/ CommitBranch(b) \/ AbortBranch(b) \/ Inquire(b) \/ InquireExpired(b)
+       \/ LosePrepared(b) \/ HeuristicRollback(b)
 
 (* Retries continue forever, and a message that is resent forever arrives. *)
 Fairness ==
   /\ WF_vars(PassDeadline) /\ WF_vars(Expire)
   /\ \A b \in Branch :
        /\ WF_vars(Deliver(b)) /\ WF_vars(Inquire(b)) /\ WF_vars(InquireExpired(b))
-       /\ WF_vars(EndHeld(b))
-       /\ SF_vars(CarryOutCommit(b)) /\ SF_vars(CarryOutAbort(b))
+       /\ WF_vars(ExpireHeld(b))
+       /\ SF_vars(CommitBranch(b)) /\ SF_vars(AbortBranch(b))
 
 Spec == Init /\ [][Next]_vars
 FairSpec == Spec /\ Fairness
@@ -473,7 +473,7 @@ FrozenList == [][Deciding("commit") => Enlisted \subseteq List']_vars
 NothingLeftOut == [][Deciding("commit") /\ carries => Called \subseteq List']_vars
 
 (* S5, S15, S23: an outcome that a client may have received is true and final. *)
-AnswersStand == [][Cardinality(Answers') <= 1 /\ Answers \subseteq Answers']_vars
+ResponsesAreFinal == [][Cardinality(Responses') <= 1 /\ Responses \subseteq Responses']_vars
 
 (* S13, R1 *)
 OnlyAppliedIsDelivered == \A b \in Branch : Sent("commit", b) => Decision = "commit" /\ b \in List
@@ -493,7 +493,7 @@ CommitProven ==
 AbortLeavesNothing ==
   Decision = "abort" => \A b \in List : closed[b] = "acknowledged" => db[b] \notin {"prepared", "committed"}
 
-RefusalStands == \A b \in Branch : Sent("refused", b) => db[b] \notin {"prepared", "committed"}
+RefusalIsFinal == \A b \in Branch : Sent("refused", b) => db[b] \notin {"prepared", "committed"}
 
 (* R7 *)
 CommitRemembered ==

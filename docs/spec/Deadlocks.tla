@@ -66,7 +66,7 @@ Observe(t) ==
   /\ sent' = [sent EXCEPT ![t] = {receipt[t]}]
   /\ UNCHANGED <<phase, holder, decision, receipt, graph, victims, elected, chosen, existed>>
 
-Arrive(t) ==
+ReceiveReport(t) ==
   /\ sent[t] # {}
   /\ graph' = [graph EXCEPT ![t] = IF Breaks("trusts the order of arrival") /\ t \in Known THEN {Known} ELSE sent[t]]
   /\ UNCHANGED <<phase, holder, decision, receipt, sent, victims, elected, chosen, existed>>
@@ -81,7 +81,7 @@ Respond(t) ==
 
 IsConfirmed(c) == Breaks("confirms at first sight") \/ \A t \in c : \E r \in graph[t] : c \subseteq r
 
-Choose ==
+ChooseVictim ==
   /\ \E c \in Cycles({t \in Known \ victims : decision[t] = "none"}, holder) :
        /\ IsConfirmed(c)
        /\ \E v \in IF Breaks("chooses any member") THEN c ELSE {Youngest(c)} :
@@ -104,14 +104,14 @@ Elect ==
   /\ UNCHANGED <<phase, holder, decision, chosen, existed>>
 
 Next ==
-  \/ \E t \in Transaction : Resume(t) \/ End(t) \/ Observe(t) \/ Arrive(t) \/ Respond(t) \/ Abort(t)
+  \/ \E t \in Transaction : Resume(t) \/ End(t) \/ Observe(t) \/ ReceiveReport(t) \/ Respond(t) \/ Abort(t)
   \/ \E t, u \in Transaction : Wait(t, u)
-  \/ Choose \/ Elect
+  \/ ChooseVictim \/ Elect
 
 (* No statement is required to time out. *)
 Spec ==
-  /\ Init /\ [][Next]_vars /\ WF_vars(Choose)
-  /\ \A t \in Transaction : WF_vars(Observe(t)) /\ WF_vars(Arrive(t)) /\ WF_vars(Respond(t))
+  /\ Init /\ [][Next]_vars /\ WF_vars(ChooseVictim)
+  /\ \A t \in Transaction : WF_vars(Observe(t)) /\ WF_vars(ReceiveReport(t)) /\ WF_vars(Respond(t))
 
 (* S27 *)
 VictimsHadACycle == \A v \in chosen : \E c \in existed : v \in c
@@ -120,7 +120,7 @@ VictimsHadACycle == \A v \in chosen : \E c \in existed : v \in c
 OneVictim == \A c \in existed : Cardinality(c \cap chosen) <= 1
 
 (* S1, R2: every branch follows the decision, so a wrong edge breaks atomicity only if it changes one. *)
-DecisionsStand == [][\A t \in Transaction : decision[t] # "none" => decision'[t] = decision[t]]_vars
+DecisionsAreFinal == [][\A t \in Transaction : decision[t] # "none" => decision'[t] = decision[t]]_vars
 
 (* L9 *)
 EveryCycleIsBroken == <>[](Cycles(Waiting(phase), holder) = {})

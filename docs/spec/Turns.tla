@@ -34,7 +34,7 @@ Init ==
 Shown == IF suspended /\ ~Breaks("shows no marker") THEN claims + 1 ELSE ended
 LooksSuspended(r) == IF r \in Marking THEN Shown > claims ELSE suspended
 
-Claim(r) ==
+RequestResume(r) ==
   /\ phase[r] = "idle" /\ LooksSuspended(r)
   /\ number' = [number EXCEPT ![r] = IF r \in Marking THEN Shown ELSE turn + 1]
   /\ phase' = [phase EXCEPT ![r] = "claiming"]
@@ -47,28 +47,28 @@ Start(r) ==
   /\ UNCHANGED <<saga, number, messages>>
 
 \* A request also suspends a turn of which it does not know whether it got it. Markers cannot do that.
-Leave(r) ==
+RequestSuspend(r) ==
   /\ phase[r] = "running" \/ (phase[r] = "claiming" /\ r \notin Marking)
   /\ phase' = [phase EXCEPT ![r] = "done"]
   /\ messages' = messages \cup {<<"suspend", r>>}
   /\ UNCHANGED <<saga, number>>
 
-Take(r) == turn' = turn + 1 /\ holder' = r
+GrantTurn(r) == turn' = turn + 1 /\ holder' = r
 
 Resume(r) ==
   /\ suspended /\ (number[r] = turn + 1 \/ Breaks("resumes any turn"))
-  /\ Take(r) /\ suspended' = FALSE /\ UNCHANGED <<ended, claims>>
+  /\ GrantTurn(r) /\ suspended' = FALSE /\ UNCHANGED <<ended, claims>>
 
 Suspend(r) ==
   /\ \/ /\ number[r] = turn \/ Breaks("suspends any turn")
         /\ holder = r \/ Breaks("suspends any turn") \/ Breaks("ignores the claim")
         /\ UNCHANGED <<turn, holder>>
-     \/ suspended /\ number[r] = turn + 1 /\ Take(r) /\ ~Breaks("lets a resume overtake its suspend")
+     \/ suspended /\ number[r] = turn + 1 /\ GrantTurn(r) /\ ~Breaks("lets a resume overtake its suspend")
   /\ suspended' = TRUE /\ UNCHANGED <<ended, claims>>
 
 MarkResumed(r) ==
   /\ number[r] = claims + 1 /\ (suspended \/ Breaks("accepts a marker at any time"))
-  /\ Take(r) /\ suspended' = FALSE /\ claims' = number[r] /\ ended' = number[r]
+  /\ GrantTurn(r) /\ suspended' = FALSE /\ claims' = number[r] /\ ended' = number[r]
 
 MarkSuspended(r) ==
   /\ ended = number[r] /\ ended' = ended + 1 /\ suspended' = (suspended \/ holder = r)
@@ -80,7 +80,7 @@ Apply(r) ==
      \/ <<"suspend", r>> \in messages /\ IF r \in Marking THEN MarkSuspended(r) ELSE Suspend(r)
   /\ UNCHANGED <<phase, number, messages>>
 
-Next == \E r \in Request : Claim(r) \/ Start(r) \/ Leave(r) \/ Apply(r)
+Next == \E r \in Request : RequestResume(r) \/ Start(r) \/ RequestSuspend(r) \/ Apply(r)
 Spec == Init /\ [][Next]_vars
 
 OneAtATime == \A r \in Request : phase[r] = "running" => holder = r /\ ~suspended

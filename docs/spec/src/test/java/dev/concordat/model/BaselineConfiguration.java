@@ -1,7 +1,7 @@
 package dev.concordat.model;
 
 import static dev.concordat.model.Feature.Ages;
-import static dev.concordat.model.Feature.Asks;
+import static dev.concordat.model.Feature.Inquires;
 import static dev.concordat.model.Feature.Begins;
 import static dev.concordat.model.Feature.Holds;
 import static dev.concordat.model.Feature.Lossy;
@@ -15,20 +15,20 @@ import java.util.List;
 @SuppressWarnings("ImmutableEnumChecker") // the collections are not shared
 enum BaselineConfiguration {
     /** The common path, with all votes in the branch list, and everything that can happen after the decision. */
-    CARRIED(3, 3, 1, 30_000, Property.safety(), Ages, Operators, Pushes, Asks),
+    CARRIED(3, 3, 1, 30_000, Property.safety(), Ages, Operators, Pushes, Inquires),
     /**
      * Everything before the decision: explicit begin or none, enlistment, and branches without a vote. Uses one leader;
      * {@link #PAIR} has three.
      */
-    BEGUN(3, 1, 0, 100_000, Property.safety(), Begins, Ages, Rounds, Pushes, Asks),
+    BEGUN(3, 1, 0, 100_000, Property.safety(), Begins, Ages, Rounds, Pushes, Inquires),
     /** All features but conversations, with two participants. */
-    PAIR(2, 3, 1, 90_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Asks),
+    PAIR(2, 3, 1, 90_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Inquires),
     /** All features but conversations, with one participant, which is enough to take each of their actions. */
-    ALONE(1, 2, 1, 3_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Asks),
+    ALONE(1, 2, 1, 3_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Inquires),
     /** All features but conversations, with three participants. */
-    WHOLE(3, 3, 1, 1_500_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Asks),
+    WHOLE(3, 3, 1, 1_500_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Inquires),
     /** Branches that an instance holds open for later calls, and instances that crash. */
-    HELD(2, 2, 0, 30_000, Property.safety(), Begins, Rounds, Holds, Pushes, Asks),
+    HELD(2, 2, 0, 30_000, Property.safety(), Begins, Rounds, Holds, Pushes, Inquires),
     /** A held branch ends even if its vote is never requested. */
     HELD_ENDS(
             1,
@@ -39,10 +39,10 @@ enum BaselineConfiguration {
             Rounds,
             Holds,
             Pushes,
-            Asks,
+            Inquires,
             Lossy),
     /** Every prepared branch ends, although any delivery may be lost. */
-    LIVE(2, 2, 0, 500, List.of(Property.EveryPreparedBranchEnds, Property.EveryCommitArrives), Pushes, Asks, Lossy),
+    LIVE(2, 2, 0, 500, List.of(Property.EveryPreparedBranchEnds, Property.EveryCommitArrives), Pushes, Inquires, Lossy),
     /** Every begun transaction is decided. */
     DECIDED(
             1,
@@ -54,12 +54,12 @@ enum BaselineConfiguration {
             Ages,
             Rounds,
             Pushes,
-            Asks,
+            Inquires,
             Lossy),
     /** A commit reaches all its branches without inquiries. */
     PUSHED(2, 2, 0, 500, List.of(Property.EveryCommitArrives), Pushes, Lossy),
     /** Every prepared branch ends without a dispatcher. */
-    PULLED(2, 2, 0, 500, List.of(Property.EveryPreparedBranchEnds, Property.EveryCommitArrives), Asks, Lossy);
+    PULLED(2, 2, 0, 500, List.of(Property.EveryPreparedBranchEnds, Property.EveryCommitArrives), Inquires, Lossy);
 
     private final int branches;
     private final int terms;

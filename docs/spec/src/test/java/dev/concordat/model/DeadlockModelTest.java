@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that the model of deadlock detection satisfies its properties, and that each broken rule violates one. */
 class DeadlockModelTest {
 
-    private static final String SAFETY = "INVARIANTS VictimsHadACycle OneVictim PROPERTY DecisionsStand";
+    private static final String SAFETY = "INVARIANTS VictimsHadACycle OneVictim PROPERTY DecisionsAreFinal";
 
     @Test
     @Tag("long")
@@ -28,7 +28,7 @@ class DeadlockModelTest {
     @Test
     @Tag("exhaustive")
     void wrongEdgeCanCostAnAbortButChangesNoDecision() throws Exception {
-        assertSound(check(2, true, Configuration.NONE, "PROPERTY DecisionsStand"));
+        assertSound(check(2, true, Configuration.NONE, "PROPERTY DecisionsAreFinal"));
         assertThat(check(2, true, Configuration.NONE, SAFETY).violated()).isEqualTo("VictimsHadACycle");
     }
 
@@ -38,7 +38,7 @@ class DeadlockModelTest {
         "confirms at first sight, INVARIANT VictimsHadACycle, VictimsHadACycle",
         "trusts the order of arrival, INVARIANT VictimsHadACycle, VictimsHadACycle",
         "chooses any member, INVARIANT OneVictim, OneVictim",
-        "aborts a victim that has committed, PROPERTY DecisionsStand, DecisionsStand",
+        "aborts a victim that has committed, PROPERTY DecisionsAreFinal, DecisionsAreFinal",
         "forgets its victims at an election, PROPERTY EveryCycleIsBroken, Temporal properties were"
     })
     void aBrokenRuleViolatesItsProperty(String rule, String property, String reported) throws Exception {

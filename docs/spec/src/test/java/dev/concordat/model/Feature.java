@@ -8,6 +8,6 @@ enum Feature {
     Holds,
     Operators,
     Pushes,
-    Asks,
+    Inquires,
     Lossy
 }

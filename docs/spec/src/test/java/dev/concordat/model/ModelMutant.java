@@ -1,7 +1,7 @@
 package dev.concordat.model;
 
 import static dev.concordat.model.Feature.Ages;
-import static dev.concordat.model.Feature.Asks;
+import static dev.concordat.model.Feature.Inquires;
 import static dev.concordat.model.Feature.Begins;
 import static dev.concordat.model.Feature.Holds;
 import static dev.concordat.model.Feature.Lossy;
@@ -32,8 +32,8 @@ enum ModelMutant {
     FALSE_VOTE("votes without having prepared", Property.Unanimity),
     LATE_ENLISTMENT("overlooks who enlisted meanwhile", Property.FrozenList, Begins),
     LOST_CALL("commits in spite of a lost call", Property.NothingLeftOut),
-    EARLY_ANSWER("answers before it is applied", Property.AnswersStand),
-    GIVING_UP_TOO_EARLY("gives up what a node has taken", Property.AnswersStand),
+    EARLY_ANSWER("answers before it is applied", Property.ResponsesAreFinal),
+    GIVING_UP_TOO_EARLY("gives up what a node has taken", Property.ResponsesAreFinal),
     NO_FENCE_BETWEEN_LEADERS("lets a deposed leader write", Property.StaleLeaderFenced),
     NO_DEADLINE("commits after the deadline", Property.DeadlineKept, Begins),
     NOT_FOUND_IS_DONE("takes not found for done", Property.CommitProven) {
@@ -50,7 +50,7 @@ enum ModelMutant {
     },
     NO_TOMBSTONE("aborts without a tombstone", Property.AbortLeavesNothing),
     TOMBSTONE_OVERLOOKED("prepares in spite of a tombstone", Property.AbortLeavesNothing),
-    REFUSAL_WITHOUT_TOMBSTONE("refuses without a tombstone", Property.RefusalStands, Rounds),
+    REFUSAL_WITHOUT_TOMBSTONE("refuses without a tombstone", Property.RefusalIsFinal, Rounds),
     NEW_CONNECTION("goes on over a new connection", Property.ConversationWhole, Rounds, Holds),
     CALL_AFTER_THE_VOTE("answers a call after the vote", Property.ConversationWhole, Begins, Rounds, Holds),
     ANOTHER_LIFE("prepares what another life held", Property.ConversationWhole, Rounds, Holds),
@@ -92,7 +92,7 @@ enum ModelMutant {
         this.violated = violated;
         this.features = Configuration.features(more);
         this.features.add(Pushes);
-        this.features.add(Asks);
+        this.features.add(Inquires);
     }
 
     /** Returns the rule's name in the module, the argument of {@code Breaks}. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ModelTest {
 
     /** Actions that only broken rules enable; they are not part of the protocol. */
-    private static final Set<String> ONLY_BROKEN = Set.of("RollBackAlone", "Disconnect");
+    private static final Set<String> ONLY_BROKEN = Set.of("HeuristicRollback", "Disconnect");
 
     private static final Map<BaselineConfiguration, SearchResult> RESULTS = new EnumMap<>(BaselineConfiguration.class);
 
