@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
-import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -60,9 +59,11 @@ class LevelGateTest {
 
     @Test
     void branchWithoutAnInstanceNeedsNoLevel() {
-        Reply begun = fixture.coordinator.begin(null, Duration.ofSeconds(60), Requester.UNIDENTIFIED);
+        BranchSpec plain = new BranchSpec(HELD.branch(), HELD.participant(), null, null, null);
 
-        assertThat(begun).isInstanceOf(Reply.Accepted.class);
+        assertThat(RuntimeFixture.decided(fixture.commit(id, plain)).branches().all())
+                .hasSize(1);
+        assertThatThrownBy(() -> fixture.commit(fixture.id(), HELD)).hasMessageContaining("the cluster is at level 1");
     }
 
     @Test

@@ -25,7 +25,9 @@ import io.opentelemetry.context.propagation.ContextPropagators;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -108,9 +110,16 @@ class DecisionObserverTest {
     /** Baggage concerns only the services, and may contain values that are invalid in a header. */
     @Test
     void baggageIsNotSent() {
-        handle(context -> send(context, "customer", "\u0141ukasz"), context -> {});
+        handle(context -> send(context, "baggage", "customer=\u0141ukasz"), context -> {});
+        handle(context -> send(context, "tracestate", "vendor=1"), context -> {});
+        Map<String, String> sent = new HashMap<>();
 
-        assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isEqualTo(new CommitReply.Committed(true));
+        new DecisionObserver(registry).observe("commit", headers -> {
+            sent.putAll(headers);
+            return new CommitReply.Committed(true);
+        });
+
+        assertThat(sent).containsOnlyKeys("tracestate");
     }
 
     @Test
