@@ -2,7 +2,7 @@
 (* Models one global transaction, from its first call until it is forgotten,  *)
 (* in a replicated log that can lose its leader. Terms are defined in         *)
 (* docs/glossary.md and the rules R1 to R10 in docs/rules.md.                 *)
-(* docs/protocol.md maps each action to the code.                             *)
+(* actions.txt maps each action to the code.                                  *)
 (*                                                                            *)
 (* Messages are a set that only grows: a message may arrive late, in any      *)
 (* order, any number of times or never. A node that lags behind the log needs *)

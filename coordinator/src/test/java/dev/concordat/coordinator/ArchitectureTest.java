@@ -30,7 +30,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.stereotype.Component;
 
 /**
- * Enforces the package dependencies of architecture.md. A rule that no longer helps is changed by an ADR, not by an
+ * Enforces the dependencies between packages. A rule that no longer helps is changed by an ADR, not by an
  * exception here.
  */
 @AnalyzeClasses(packages = "dev.concordat.coordinator", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -47,7 +47,7 @@ class ArchitectureTest {
     private static final String WIRE = BASE + ".log.wire..";
 
     /**
-     * Every package of the node, from the top of architecture.md to its bottom, with the packages that may depend on
+     * Every package of the node, from the top layer to the bottom one, with the packages that may depend on
      * it.
      */
     private static final Map<String, List<String>> ALLOWED_DEPENDENTS = Map.ofEntries(

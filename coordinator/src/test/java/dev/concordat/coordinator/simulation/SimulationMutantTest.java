@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * detected by the property that it violates. Detection by other properties does not count, and any other exception
  * fails the test.
  *
- * <p>Each mutation runs at the seed listed in the table of docs/testing.md. If it is not detected there, the test
+ * <p>Each mutation runs at the seed listed in simulation-mutants.txt. If it is not detected there, the test
  * searches from seed 0 and fails with the row to write, because searching in every build would take minutes. {@code
  * -Dsimulation.search=true} and the soak profile search for all mutations.
  */
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SimulationMutantTest {
 
     private static final int MAX_SEEDS = 100_000;
-    private static final Path DOCUMENT = Path.of("..", "docs", "testing.md");
+    private static final Path DOCUMENT = Path.of("src/test/resources/simulation-mutants.txt");
     private static final Pattern ROW = Pattern.compile("\\| `([A-Z_]+)` \\| (\\d+) \\| (.+) \\|");
 
     private static final Map<String, Row> TABLE = table();
@@ -71,7 +71,7 @@ class SimulationMutantTest {
         assertThat(detected)
                 .as(mutation + " survives " + MAX_SEEDS + " seeds, but for " + others)
                 .isNotNull();
-        assertThat(SEARCH).as("docs/testing.md is out of date: " + found).isTrue();
+        assertThat(SEARCH).as("simulation-mutants.txt is out of date: " + found).isTrue();
     }
 
     @Test

@@ -124,9 +124,9 @@ class CitationTest {
         List<String> missing = new ArrayList<>();
         List<Path> files = texts();
         for (Path page : files) {
-            if (page.toString().endsWith(".md")) {
-                for (MatchResult named :
-                        TEST.matcher(Files.readString(page)).results().toList()) {
+            if (page.toString().endsWith(".md") || page.endsWith("package-info.java")) {
+                String text = Files.readString(page).replaceAll("\\{@code ([^}]+)}", "`$1`");
+                for (MatchResult named : TEST.matcher(text).results().toList()) {
                     if (!isATest(files, named.group(1), named.group(2))) {
                         missing.add(ROOT.relativize(page) + ": " + named.group());
                     }

@@ -29,7 +29,7 @@ final class StateTableCases {
 
     private StateTableCases() {}
 
-    /** Returns the states, keyed by their column name in docs/protocol.md. */
+    /** Returns the states, keyed by their column name in state-table.txt. */
     static Map<String, CoordinatorState> states() {
         CoordinatorState active = TestReplica.after(by("alice", begin()), enlist(prepared("1")), enlist(prepared("2")))
                 .state();
@@ -67,7 +67,7 @@ final class StateTableCases {
         return at(START).restoredFromBackup(START.plus(Limits.MAX_AHEAD));
     }
 
-    /** Returns the commands, keyed by their row name in docs/protocol.md. */
+    /** Returns the commands, keyed by their row name in state-table.txt. */
     static Map<String, Command> commands() {
         Map<String, Command> commands = new LinkedHashMap<>();
         commands.put("Begin", begin());
@@ -128,7 +128,7 @@ final class StateTableCases {
                 .state();
     }
 
-    /** Returns the command's result in that state, worded as a cell of the table in docs/protocol.md. */
+    /** Returns the command's result in that state, worded as a cell of the table in state-table.txt. */
     static String cell(CoordinatorState before, Command command) {
         Transition step = Protocol.apply(before, command, before.now());
         GlobalTransaction existing = before.find(ID);

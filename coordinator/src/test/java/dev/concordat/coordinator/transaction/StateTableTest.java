@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests every kind of command in every phase against the table in docs/protocol.md. */
+/** Tests every kind of command in every phase against the table in state-table.txt. */
 class StateTableTest {
 
-    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "protocol.md");
+    private static final Path TABLE = Path.of(System.getProperty("basedir", "."), "src/test/resources/state-table.txt");
     private static final Duration LONGEST = Duration.ofSeconds(Long.MAX_VALUE, 999_999_999);
     private static final Duration SHORTEST = Duration.ofSeconds(Long.MIN_VALUE);
     private static final LogTime END = new LogTime(Long.MAX_VALUE);
@@ -30,11 +30,9 @@ class StateTableTest {
 
     @Test
     void everyCommandInEveryPhaseMatchesTheDocumentedTable() throws IOException {
-        List<String> documented = Files.readString(PAGE)
+        List<String> documented = Files.readString(TABLE)
                 .lines()
-                .dropWhile(line -> !line.contains("state table, checked by StateTableTest"))
-                .skip(1)
-                .takeWhile(line -> line.startsWith("|"))
+                .filter(line -> line.startsWith("|"))
                 .toList();
 
         assertThat(String.join("\n", documented)).isEqualTo(String.join("\n", table()));

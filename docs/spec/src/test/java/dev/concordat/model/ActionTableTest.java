@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the table in docs/protocol.md that maps each action of the model to the code that implements it. */
+/** Checks the table in actions.txt that maps each action of the model to the code that implements it. */
 class ActionTableTest {
 
     private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..", "..");
-    private static final Path PAGE = ROOT.resolve(Path.of("docs", "protocol.md"));
+    private static final Path TABLE = ROOT.resolve(Path.of("docs", "spec", "actions.txt"));
     private static final Pattern ROW = Pattern.compile("^\\| `(\\w+)` \\| (.*?) \\|.*$");
     private static final Pattern METHOD = Pattern.compile("`([A-Z]\\w+)\\.([a-z]\\w+)`");
 
@@ -45,12 +45,9 @@ class ActionTableTest {
 
     private static Map<String, String> rows() throws IOException {
         Map<String, String> rows = new TreeMap<>();
-        Files.readString(PAGE)
-                .lines()
-                .dropWhile(line -> !line.contains("action table, checked by ActionTableTest"))
-                .skip(3)
-                .takeWhile(line -> line.startsWith("|"))
-                .forEach(line -> ROW.matcher(line).results().forEach(row -> rows.put(row.group(1), row.group(2))));
+        Files.readString(TABLE).lines().filter(line -> line.startsWith("|")).forEach(line -> ROW.matcher(line)
+                .results()
+                .forEach(row -> rows.put(row.group(1), row.group(2))));
         return rows;
     }
 

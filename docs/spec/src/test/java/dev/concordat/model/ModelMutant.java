@@ -1,9 +1,9 @@
 package dev.concordat.model;
 
 import static dev.concordat.model.Feature.Ages;
-import static dev.concordat.model.Feature.Inquires;
 import static dev.concordat.model.Feature.Begins;
 import static dev.concordat.model.Feature.Holds;
+import static dev.concordat.model.Feature.Inquires;
 import static dev.concordat.model.Feature.Lossy;
 import static dev.concordat.model.Feature.Operators;
 import static dev.concordat.model.Feature.Pushes;

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,18 +104,6 @@ class ModelTest {
                 .collect(Collectors.toSet());
 
         assertThat(broken).isEqualTo(ModuleText.rules());
-    }
-
-    @Test
-    void readmeListsEveryBrokenRule() throws IOException {
-        List<String> page = Files.readAllLines(Tlc.SPEC.resolve("README.md"));
-
-        for (ModelMutant rule : ModelMutant.values()) {
-            assertThat(page)
-                    .as(rule + " in docs/spec/README.md")
-                    .anyMatch(line -> line.startsWith("| `" + rule.violated() + "` | ")
-                            && line.matches(".*" + Pattern.quote(rule.text()) + ".*"));
-        }
     }
 
     private static SearchResult result(BaselineConfiguration baselineConfiguration)

@@ -1,6 +1,68 @@
 /**
  * The replicated log implementation on Apache Ratis. Only this package uses Ratis. Other packages use {@link
  * dev.concordat.coordinator.log.raft.RatisLog}.
+ *
+ * <p>These behaviours of Ratis 3.3.0 are overridden. {@code RaftSettings} gives the reason for each changed setting.
+ *
+ * <ul>
+ *   <li>The directory is not synced after the vote file is renamed, and a failed write replaces the vote with an empty
+ *       file. The workaround is a replacement {@code AtomicFileOutputStream} ({@code AtomicFileOutputStreamTest},
+ *       {@code PowerCutIT}).
+ *   <li>New log segments and installed snapshots are not synced with their directory. The workaround is
+ *       {@code StorageGuard} with {@code SnapshotFiles} ({@code StorageGuardTest}).
+ *   <li>A gap between snapshot and log is accepted, and nothing is applied afterwards. {@code LogGapCheck} rejects the
+ *       start ({@code DamagedDirectoryTest}).
+ *   <li>{@code append-entries.compose} acknowledges entries that it dropped. It must stay off
+ *       ({@code AcknowledgedAppendTest}).
+ *   <li>A follower acknowledges entries before flushing them, or after voting for another leader. The workaround is
+ *       {@code DurableRpc} with {@code DurableAppends} ({@code DurableAppendsTest}).
+ *   <li>A deposed leader serves reads if an earlier read confirmed the same commit index. The workaround is a
+ *       replacement {@code ReadIndexHeartbeats} ({@code ReadIndexHeartbeatsTest}).
+ *   <li>A new leader serves reads without confirming its leadership. {@code Reading} rejects them until it has applied
+ *       an entry of its term ({@code UnreadyLeaderTest}).
+ *   <li>A heartbeat without a previous entry lets a follower commit a stale entry 0 after a cold start with several
+ *       terms; it then rejects all entries. The workaround is {@code VerifiedCommit} ({@code VerifiedCommitTest},
+ *       {@code ColdStartSoakTest}).
+ *   <li>Connections have no keep-alive, and heartbeats hide stalled replication. The workaround is
+ *       {@code ReplicationMonitor} with {@code LeaderControl} ({@code StalledReplicationTest}).
+ *   <li>The standby role is assigned only at startup. The workaround is {@code StandbyRole}
+ *       ({@code RatisMembershipTest}).
+ *   <li>The appender can miss a signal and wait for the next heartbeat. The workaround is {@code EagerCommitAppender}
+ *       ({@code StickySignalTest}).
+ *   <li>With log metadata entries off, followers learn the commit index late. The workaround is
+ *       {@code EagerCommitAppender} ({@code ForwardedEntryTest}).
+ *   <li>A leader that stepped down cannot stand for election for 10 s. That wait is set to three election timeouts.
+ *   <li>Over 200 MB of flushed entries stay cached. The cache is set to one 8 MB segment.
+ *   <li>Its metrics cost CPU time for each entry. The workaround is {@code NoRatisMetrics}.
+ * </ul>
+ *
+ * <p>One case remains open: a leader overcounts its own flush index while truncated entries await removal. Data loss
+ * requires that it is elected in that window and then loses power together with a follower.
+ *
+ * <p>Ratis keeps its process running after a disk error, so the node exits with code 2 in these cases. Only a failure
+ * to write a snapshot or to purge segments is harmless, because the log keeps its entries.
+ *
+ * <ul>
+ *   <li>Writing or flushing an entry, or closing a segment, fails. Ratis notifies the state machine and continues.
+ *   <li>Opening a segment or truncating the log fails. Ratis fails the next entry.
+ *   <li>Writing the term, vote or members fails. Ratis logs it and continues.
+ *   <li>Loading a snapshot or applying an entry fails. Ratis closes the server.
+ *   <li>Anything else ends one of its threads or closes the server. The node exits at the latest after 10 s without
+ *       progress.
+ * </ul>
+ *
+ * <p>To upgrade Ratis:
+ *
+ * <ol>
+ *   <li>Compare the classes under {@code coordinator/src/main/java/org/apache/ratis} with the new release. Two shadow
+ *       Ratis classes, and {@code RatisLog.open} fails if the originals are loaded instead. Delete a replacement once
+ *       upstream has the fix.
+ *   <li>Check that Ratis still creates its RPC type by name and calls {@code appendEntriesAsync}, that the
+ *       package-private methods behind {@code LeaderControl} and {@code StandbyRole} remain, and that stale reads still
+ *       reach the addressed node's state machine. {@code RatisRelay} uses them to relay polls.
+ *   <li>Check the defaults that {@code RaftSettings} overrides.
+ *   <li>Run {@code mvn -Plong verify} and {@code mvn -Pcrash verify} as root.
+ * </ol>
  */
 @NullMarked
 package dev.concordat.coordinator.log.raft;

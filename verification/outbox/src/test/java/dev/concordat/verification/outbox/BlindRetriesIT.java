@@ -61,6 +61,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  *
  * <p>Every second plan is a saga, unless {@code -Dretries.sagas=false}. There are two clusters, unless {@code -Dretries.clusters=1}.
  * With {@code -Dretries.coordinator=<jar>}, a real coordinator replaces the default one, and loses commits by being killed.
+ *
+ * <p>For a long run, pass {@code -Dretries.plans=1000 -Dretries.kills=6}.
  */
 @Tag("exhaustive")
 class BlindRetriesIT {

@@ -14,7 +14,31 @@ import java.util.TreeMap;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
-/** Runs all features with retentions of seconds while processes restart. Only the profile {@code endurance} runs it. */
+/**
+ * Runs all features with retentions of seconds while processes restart. Only the profile {@code endurance} runs it.
+ *
+ * <pre>
+ * mvn -Pendurance -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
+ * </pre>
+ *
+ * <p>{@code SoakIT} runs the sample, and a service with the features that it lacks, on three nodes and PostgreSQL with
+ * retentions of seconds. The rate is in operations per second, sent in bursts. It rolls the coordinators, replaces
+ * instances and restarts the database. It also requests snapshots, transfers leadership every minute and backdates
+ * tombstones, because those cleanups have no setting.
+ *
+ * <p>It fails if the audit is not clean, a feature stops succeeding, or one of these rises through all three thirds of
+ * the second half:
+ *
+ * <ul>
+ *   <li>live heap, threads, descriptors or metric series of the node and the three services that run throughout that
+ *       half;
+ *   <li>a node's data directory, or the size, rows or oldest row's age of one of Concordat's tables.
+ * </ul>
+ *
+ * <p>It misses heap growth below 1 MB, and leaks that end with a leader's term. Runs much shorter than an hour may
+ * report warm-up as growth. Samples, class histograms and logs are written to {@code verification/soak/target/soak-*}.
+ * With {@code -Dsoak.key-retention=off} the test must fail.
+ */
 class SoakIT {
 
     @Test

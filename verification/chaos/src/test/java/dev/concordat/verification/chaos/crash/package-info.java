@@ -2,6 +2,27 @@
  * The crash matrix: real processes are killed, paused, lose power or throw at named points of the code, and the system
  * must recover correctly. The points are rules for an agent that only these tests attach, so the shipped code contains
  * none of them.
+ *
+ * <p>The Byteman agent fails one process at a named {@code CrashPoint} in one of four ways:
+ * {@code kill}, {@code throw}, {@code pause}, or a power cut that discards unflushed data (needs root). Afterwards
+ * every node must report the outcome that the client received, nothing may be prepared after 30 s, and the balances
+ * must match the outcome. A case also fails if execution never reaches its point.
+ *
+ * <pre>
+ * mvn -Pcrash verify -Dit.test=CrashMatrixIT -Dcrash.ways=throw,pause -Dcrash.points=REGEX
+ * </pre>
+ *
+ * <p>{@code mvn -Plong verify} kills at six points. {@code mvn -Pcrash verify} takes half an hour and runs every point
+ * in every way, and the scenarios in {@code FaultMatrixIT}. It also runs {@code NegativeControlsIT}, whose negative
+ * controls must all be detected: faked flushes, no tombstone, forgetting a commit early, no guard before PREPARE,
+ * ignoring the fence row, and two kinds of stale read.
+ *
+ * <p>{@code SoleWriterCrashIT}, also part of {@code -Pcrash}, kills and throws at the points of a transaction that
+ * writes only at its initiator: a one-phase commit, the commit request, and delayed orders.
+ *
+ * <p>{@code HistoryIT} and the chaos runs record concurrent client histories. {@code Linearization} (the Wing and Gong
+ * search) checks each transaction against a write-once register. That model excludes forgotten transactions and
+ * transactions without prepared branches.
  */
 @NullMarked
 package dev.concordat.verification.chaos.crash;
