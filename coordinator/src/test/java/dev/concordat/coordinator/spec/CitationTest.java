@@ -39,7 +39,8 @@ class CitationTest {
 
     private static final Pattern PAGE = Pattern.compile("\\b([a-z]+\\.md)(?: ([0-9])|: ([A-Z][\\w ]+?)[.)])");
 
-    private static final Pattern TEXT = Pattern.compile(".*\\.(java|md|proto|sql|yaml|yml|tla|sh|py)");
+    private static final Pattern TEXT =
+            Pattern.compile(".*\\.(java|md|proto|sql|yaml|yml|tla|sh|py)|.*fault-matrix\\.txt");
     private static final Set<String> NO_TEXTS = Set.of("target", ".git", "raw");
 
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*[a-z](?:IT|Test))(?:\\.(\\w+))?`");
@@ -124,7 +125,7 @@ class CitationTest {
         List<String> missing = new ArrayList<>();
         List<Path> files = texts();
         for (Path page : files) {
-            if (page.toString().endsWith(".md") || page.endsWith("package-info.java")) {
+            if (page.toString().matches(".*(\\.md|\\.txt|package-info\\.java)")) {
                 String text = Files.readString(page).replaceAll("\\{@code ([^}]+)}", "`$1`");
                 for (MatchResult named : TEST.matcher(text).results().toList()) {
                     if (!isATest(files, named.group(1), named.group(2))) {
@@ -203,10 +204,10 @@ class CitationTest {
         return text.contains("## " + cited.group(3)) || text.contains("**" + cited.group(3) + "**");
     }
 
-    /** Returns the names in the first table column of the two pages. */
+    /** Returns the names in the first table column of the pages that define them. */
     private static Set<String> defined() throws IOException {
         Set<String> names = new TreeSet<>();
-        for (String page : List.of("rules.md", "protocol.md")) {
+        for (String page : List.of("rules.md", "protocol.md", "../verification/fault-matrix.txt")) {
             Matcher first =
                     Pattern.compile("(?m)^\\| ([A-Z][0-9][^|]*) \\|").matcher(Files.readString(DOCS.resolve(page)));
             while (first.find()) {

@@ -26,7 +26,7 @@
  * every named moment in turn. It allows 30 s for recovery.
  *
  * <p>With {@code -Dprobe.repertoire=strict}, {@code ProbeIT} sets {@code concordat.strict} and adds the common pool,
- * parallel streams and an unwrapped JDK pool, whose rejected work must leave no row. CI runs 50 such plans.
+ * parallel streams and an unwrapped JDK pool, whose rejected work must leave no row. The exhaustive profile runs 50.
  *
  * <p>With {@code -Dprobe.repertoire=mixed}, both tests put some databases of each service on MariaDB, add MyBatis, TCC
  * branches and outbox messages to an embedded Artemis, and {@code ProbeKillsIT} also kills the MariaDB server. Each TCC
@@ -47,6 +47,8 @@
  * <pre>
  * mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=tickets -Dprobe.kills.runs=1000 -Dprobe.kills=75
  * </pre>
+ *
+ * <p>{@code PlanGenerator} generates a plan, {@code Interpreter} runs it, and {@code Oracle} verifies the databases.
  */
 @NullMarked
 package dev.concordat.verification.probe;
