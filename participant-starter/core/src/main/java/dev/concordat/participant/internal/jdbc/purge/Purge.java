@@ -109,6 +109,8 @@ public final class Purge<T> {
     public void runIfDue() {
         long start = nanos.getAsLong();
         for (long now = start; now - due >= 0 && now - start < TICK.toNanos(); now = nanos.getAsLong()) {
+            // This pause applies if the batch throws an Error.
+            postpone(interval());
             postpone(step());
         }
     }

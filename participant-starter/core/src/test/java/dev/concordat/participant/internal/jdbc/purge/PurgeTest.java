@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.purge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -145,6 +146,24 @@ class PurgeTest {
         run(Duration.ofSeconds(3), 0);
         assertThat(gauge(meters, "oldest.age")).isZero();
         assertThat(gauge(meters, "overdue")).isZero();
+    }
+
+    @Test
+    void waitsForItsIntervalAfterAnError() {
+        own.add(FIRST_FOREIGN);
+        forgotten = row -> {
+            throw new NoClassDefFoundError();
+        };
+        assertThatThrownBy(purge::runIfDue).isInstanceOf(NoClassDefFoundError.class);
+        forgotten = row -> true;
+
+        now += Purge.TICK.toMillis();
+        purge.runIfDue();
+        assertThat(own).hasSize(1);
+
+        now += purge.interval().toMillis();
+        purge.runIfDue();
+        assertThat(own).isEmpty();
     }
 
     private static double gauge(MeterRegistry meters, String name) {
