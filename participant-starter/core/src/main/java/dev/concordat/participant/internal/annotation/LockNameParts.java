@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.annotation;
 
+import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.protocol.LockName;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.expression.EvaluationException;
 import org.springframework.expression.TypedValue;
 import org.springframework.expression.spel.ExpressionState;
@@ -61,8 +61,7 @@ final class LockNameParts {
     }
 
     private void wrapOperands(SpelNode node, boolean appended) {
-        SpelNodeImpl[] operands =
-                (SpelNodeImpl[]) Objects.requireNonNull(new DirectFieldAccessor(node).getPropertyValue("children"));
+        SpelNodeImpl[] operands = (SpelNodeImpl[]) Objects.requireNonNull(LibraryMember.SPRING_SPEL_CHILDREN.get(node));
         Arrays.setAll(operands, index -> new CheckedOperand(operands[index], appended));
     }
 

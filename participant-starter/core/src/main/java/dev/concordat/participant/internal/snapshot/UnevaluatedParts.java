@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.snapshot;
 
 import dev.concordat.participant.internal.annotation.LazyResults;
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -23,7 +24,6 @@ import org.hibernate.proxy.HibernateProxy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.util.ReflectionUtils;
 
 /** Searches the result of a consistent read for a part that would fetch its data later, without evaluating any. */
@@ -167,10 +167,10 @@ final class UnevaluatedParts {
         if (type.startsWith("org.eclipse.persistence.") && type.contains(".indirection.")) {
             return Boolean.FALSE.equals(new BeanWrapperImpl(value).getPropertyValue("instantiated"));
         }
-        Object handler = type.contains("_$$_jvst") ? new DirectFieldAccessor(value).getPropertyValue("handler") : null;
+        Object handler = type.contains("_$$_jvst") ? LibraryMember.MYBATIS_HANDLER.get(value) : null;
         return handler != null
                 && handler.getClass().getName().startsWith("org.apache.ibatis.")
-                && new DirectFieldAccessor(handler).getPropertyValue("lazyLoader.loaderMap")
+                && LibraryMember.MYBATIS_LOADS.get(LibraryMember.MYBATIS_LOADER.get(handler))
                         instanceof Map<?, ?> loaders
                 && !loaders.isEmpty();
     }
@@ -202,10 +202,9 @@ final class UnevaluatedParts {
             if (!(value instanceof HibernateProxy || value instanceof AbstractPersistentCollection)) {
                 return false;
             }
-            DirectFieldAccessor loader = new DirectFieldAccessor(
-                    value instanceof HibernateProxy proxy ? proxy.getHibernateLazyInitializer() : value);
-            return loader.getPropertyValue("session") != null
-                    || Boolean.TRUE.equals(loader.getPropertyValue("allowLoadOutsideTransaction"));
+            Object loader = value instanceof HibernateProxy proxy ? proxy.getHibernateLazyInitializer() : value;
+            return LibraryMember.HIBERNATE_SESSION.get(loader) != null
+                    || Boolean.TRUE.equals(LibraryMember.HIBERNATE_LOADS_OUTSIDE.get(loader));
         }
     }
 }

@@ -91,6 +91,8 @@ public enum LibraryMember {
             "org.hibernate.collection.spi.AbstractPersistentCollection"),
     MYBATIS_TARGET("target", "org.apache.ibatis.plugin.Plugin"),
     MYBATIS_CACHES("tcm", "org.apache.ibatis.executor.CachingExecutor"),
+    /** A field of the proxies that Javassist generates, so it has no class to resolve. */
+    MYBATIS_HANDLER("handler"),
     MYBATIS_LOADER(
             "lazyLoader",
             "org.apache.ibatis.executor.loader.javassist.JavassistProxyFactory$EnhancedResultObjectProxyImpl"),
