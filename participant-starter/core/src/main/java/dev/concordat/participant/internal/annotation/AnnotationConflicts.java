@@ -2,49 +2,99 @@ package dev.concordat.participant.internal.annotation;
 
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.internal.feature.CallPlan;
+import dev.concordat.participant.internal.feature.CallerState;
 import dev.concordat.participant.internal.feature.OptionRules;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.TransactionId;
 import java.lang.reflect.AnnotatedElement;
-import java.util.Optional;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
 
-/** Reports a {@code @GlobalTransactional} that can never work, or whose attributes are ignored. */
-record AnnotationConflicts(StrictMode mode) {
+/** Reports every {@code @GlobalTransactional} that can never work, or whose attributes are ignored. */
+final class AnnotationConflicts {
 
     private static final Logger LOG = LoggerFactory.getLogger(AnnotationConflicts.class);
     private static final TransactionId ANY_SAGA = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
-    void check(AnnotatedElement element, String location) {
+    private final Set<Conflict> found = new LinkedHashSet<>();
+
+    private record Conflict(String location, String problem) {}
+
+    void check(Class<?> type) {
+        checkOptions(type, type.getName());
+    }
+
+    void check(Method method, Class<?> type) {
+        String location = ClassUtils.getQualifiedMethodName(method);
+        checkOptions(method, location);
+        // A method that is not public may be a helper, whose calls never pass the proxy of its annotated class.
+        boolean isAdvised = (Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
+                || AnnotatedElementUtils.hasAnnotation(method, GlobalTransactional.class);
+        GlobalTransactional annotation = isAdvised ? GlobalTransactionalSource.annotationOf(method, type) : null;
+        if (annotation != null) {
+            addFailureOf(location, () -> KeyExpression.parse(annotation, method, type));
+            addFailureOf(location, () -> LockExpressions.parse(method, annotation.locks()));
+            addFailureOf(location, () -> ResumeExpression.parse(method, annotation.resume()));
+            if (OptionRules.action(annotation.propagation(), CallerState.NONE) != CallPlan.Action.RUN_WITHOUT) {
+                addFailureOf(location, () -> LazyResults.rejectIfLazy(method));
+            }
+        }
+    }
+
+    void report(StrictMode mode) {
+        if (!found.isEmpty()) {
+            mode.warnOrFail(() -> found.forEach(AnnotationConflicts::warn), this::failure);
+        }
+    }
+
+    private static void warn(Conflict conflict) {
+        LOG.warn(
+                "A @GlobalTransactional cannot work as declared, at={}, problem={}",
+                conflict.location,
+                conflict.problem);
+    }
+
+    private InvalidSettingException failure() {
+        return new InvalidSettingException(
+                found.stream()
+                        .map(conflict -> "@GlobalTransactional on " + conflict.location + " cannot work as declared. "
+                                + conflict.problem + ".")
+                        .collect(Collectors.joining("\n")),
+                "Correct each annotation. Without concordat.strict, this is only a warning.");
+    }
+
+    private void checkOptions(AnnotatedElement element, String location) {
         GlobalTransactional annotation = AnnotatedElementUtils.findMergedAnnotation(element, GlobalTransactional.class);
         if (annotation != null) {
-            conflict(annotation)
-                    .ifPresent(conflict -> mode.warnOrFail(
-                            () -> LOG.warn(
-                                    "A @GlobalTransactional cannot work as declared, at={}, problem={}",
-                                    location,
-                                    conflict),
-                            () -> new InvalidSettingException(
-                                    "@GlobalTransactional on " + location + " cannot work as declared. " + conflict
-                                            + ".",
-                                    "Correct the annotation. Without concordat.strict, this is only a warning.")));
+            addFailureOf(location, () -> OptionRules.conflicts(options(annotation))
+                    .forEach(problem -> found.add(new Conflict(location, problem))));
+        }
+    }
+
+    private void addFailureOf(String location, Runnable check) {
+        try {
+            check.run();
+        } catch (RuntimeException e) {
+            found.add(new Conflict(location, String.valueOf(e.getMessage())));
         }
     }
 
     /** The values of the expressions do not matter to the rules. */
-    private static Optional<String> conflict(GlobalTransactional annotation) {
-        GlobalTransactionOptions options;
-        try {
-            options = GlobalTransactionalSource.options(annotation, "").withLocks(annotation.locks());
-        } catch (IllegalArgumentException invalidDuration) {
-            return Optional.of(String.valueOf(invalidDuration.getMessage()));
-        }
+    private static GlobalTransactionOptions options(GlobalTransactional annotation) {
+        GlobalTransactionOptions options =
+                GlobalTransactionalSource.options(annotation, "").withLocks(annotation.locks());
         if (!annotation.idempotencyKey().isEmpty()) {
             options = options.withIdempotencyKey("any");
         }
-        return OptionRules.conflict(annotation.resume().isEmpty() ? options : options.withResume(ANY_SAGA));
+        return annotation.resume().isEmpty() ? options : options.withResume(ANY_SAGA);
     }
 }

@@ -36,7 +36,7 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictM
 
     @Override
     public void afterSingletonsInstantiated() {
-        AnnotationConflicts conflicts = new AnnotationConflicts(mode);
+        AnnotationConflicts conflicts = new AnnotationConflicts();
         for (String name : beans.getBeanDefinitionNames()) {
             if (beans.getBeanDefinition(name).isAbstract()) {
                 continue;
@@ -48,13 +48,14 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictM
                     && !type.getName().startsWith("org.springframework.")
                     && AnnotationUtils.isCandidateClass(type, ANNOTATIONS)) {
                 Class<?> userClass = ClassUtils.getUserClass(type);
-                conflicts.check(userClass, userClass.getName());
+                conflicts.check(userClass);
                 for (Method method : methodsOf(userClass)) {
                     check(method, bean, singleton != null && type.isInterface());
-                    conflicts.check(method, ClassUtils.getQualifiedMethodName(method));
+                    conflicts.check(method, userClass);
                 }
             }
         }
+        conflicts.report(mode);
     }
 
     private static List<Method> methodsOf(Class<?> type) {

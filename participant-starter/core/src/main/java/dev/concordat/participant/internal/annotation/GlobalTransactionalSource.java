@@ -59,6 +59,16 @@ final class GlobalTransactionalSource {
 
     private static Optional<Attributes> read(Method called, Class<?> type) {
         Method method = AopUtils.getMostSpecificMethod(called, type);
+        return Optional.ofNullable(annotationOf(called, type))
+                .map(annotation -> new Attributes(
+                        options(annotation, type.getSimpleName() + "." + method.getName()),
+                        LockExpressions.parse(method, annotation.locks()),
+                        KeyExpression.parse(annotation, method, type),
+                        ResumeExpression.parse(method, annotation.resume())));
+    }
+
+    static @Nullable GlobalTransactional annotationOf(Method called, Class<?> type) {
+        Method method = AopUtils.getMostSpecificMethod(called, type);
         GlobalTransactional found = findAnnotation(method);
         if (found == null && ClassUtils.isUserLevelMethod(called)) {
             found = findAnnotation(type);
@@ -69,12 +79,7 @@ final class GlobalTransactionalSource {
                 found = findAnnotation(called.getDeclaringClass());
             }
         }
-        return Optional.ofNullable(found)
-                .map(annotation -> new Attributes(
-                        options(annotation, type.getSimpleName() + "." + method.getName()),
-                        LockExpressions.parse(method, annotation.locks()),
-                        KeyExpression.parse(annotation, method, type),
-                        ResumeExpression.parse(method, annotation.resume())));
+        return found;
     }
 
     private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {

@@ -5,9 +5,10 @@ import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.feature.CallPlan.Action;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -17,6 +18,15 @@ public final class OptionRules {
 
     /** The default time after which a request that has resumed a saga is presumed dead. */
     private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(5);
+
+    /** A call fails with the first refusal. */
+    private static final List<Rule> RULES = List.of(
+            OptionRules::snapshotRefusal, OptionRules::lockRefusal, OptionRules::sagaRefusal, OptionRules::keyRefusal);
+
+    private interface Rule {
+        @Nullable
+        String refusal(GlobalTransactionOptions options, CallerState caller, Action action);
+    }
 
     private OptionRules() {}
 
@@ -53,28 +63,42 @@ public final class OptionRules {
     }
 
     private static @Nullable String refusal(GlobalTransactionOptions options, CallerState caller) {
-        Propagation propagation = options.propagation();
-        Action action = action(propagation, caller);
-        String refusal = options.snapshot().isEmpty() ? null : snapshotRefusal(options, caller, action);
-        if (refusal == null && !options.locks().isEmpty() && action == Action.RUN_WITHOUT) {
-            refusal = "The locks " + options.locks() + " need a global transaction, but the propagation " + propagation
-                    + " runs this work without one. Use REQUIRED, or a timed lock from DistributedLocks";
+        for (Rule rule : RULES) {
+            String refusal = refusal(rule, options, caller);
+            if (refusal != null) {
+                return refusal;
+            }
         }
-        if (refusal == null && options.saga()) {
-            refusal = sagaRefusal(options, caller, action);
-        }
-        if (refusal == null && options.idempotencyKey() != null && action != Action.BEGIN) {
-            refusal = "A call with an idempotency key must begin its global transaction, but "
-                    + (propagation == Propagation.REQUIRED
-                            ? "it would join an existing one"
-                            : "its propagation is " + propagation)
-                    + ". Put the key on the method that begins the transaction, or use REQUIRES_NEW to commit independently";
-        }
-        return refusal == null ? propagationRefusal(propagation, caller) : refusal;
+        return propagationRefusal(options.propagation(), caller);
+    }
+
+    private static @Nullable String refusal(Rule rule, GlobalTransactionOptions options, CallerState caller) {
+        return rule.refusal(options, caller, action(options.propagation(), caller));
+    }
+
+    private static @Nullable String lockRefusal(GlobalTransactionOptions options, CallerState caller, Action action) {
+        return action != Action.RUN_WITHOUT || options.locks().isEmpty()
+                ? null
+                : "The locks " + options.locks() + " need a global transaction, but the propagation "
+                        + options.propagation()
+                        + " runs this work without one. Use REQUIRED, or a timed lock from DistributedLocks";
+    }
+
+    private static @Nullable String keyRefusal(GlobalTransactionOptions options, CallerState caller, Action action) {
+        return options.idempotencyKey() == null || action == Action.BEGIN
+                ? null
+                : "A call with an idempotency key must begin its global transaction, but "
+                        + (options.propagation() == Propagation.REQUIRED
+                                ? "it would join an existing one"
+                                : "its propagation is " + options.propagation())
+                        + ". Put the key on the method that begins the transaction, or use REQUIRES_NEW to commit independently";
     }
 
     private static @Nullable String snapshotRefusal(
             GlobalTransactionOptions options, CallerState caller, Action action) {
+        if (options.snapshot().isEmpty()) {
+            return null;
+        }
         if (!options.locks().isEmpty() || options.idempotencyKey() != null) {
             return "A snapshot is read-only, so it takes no locks and no idempotency key. Remove them";
         }
@@ -89,6 +113,9 @@ public final class OptionRules {
     }
 
     private static @Nullable String sagaRefusal(GlobalTransactionOptions options, CallerState caller, Action action) {
+        if (!options.saga()) {
+            return null;
+        }
         if (excludesTransactions(options.propagation())) {
             return "A saga is a global transaction, which the propagation " + options.propagation()
                     + " excludes. Use REQUIRED";
@@ -116,21 +143,24 @@ public final class OptionRules {
         return action(propagation, CallerState.TRANSACTION) == Action.RUN_WITHOUT;
     }
 
-    /** Returns why every call with these options fails, or which of them are ignored. */
-    public static Optional<String> conflict(GlobalTransactionOptions options) {
-        if (Stream.of(CallerState.values()).allMatch(caller -> refusal(options, caller) != null)) {
-            return Optional.ofNullable(refusal(options, CallerState.NONE));
+    /** Returns why every call with these options fails, and which of them are ignored. */
+    public static List<String> conflicts(GlobalTransactionOptions options) {
+        List<String> conflicts = new ArrayList<>();
+        for (Rule rule : RULES) {
+            if (Stream.of(CallerState.values()).allMatch(caller -> refusal(rule, options, caller) != null)) {
+                conflicts.add(Objects.requireNonNull(refusal(rule, options, CallerState.NONE)));
+            }
         }
         if (options.saga() && options.propagation() == Propagation.SUPPORTS) {
-            return Optional.of(
-                    "With SUPPORTS, saga = true is ignored unless a saga is active. Use REQUIRED or MANDATORY");
+            conflicts.add("With SUPPORTS, saga = true is ignored unless a saga is active. Use REQUIRED or MANDATORY");
         }
         boolean mayBegin = action(options.propagation(), CallerState.NONE) == Action.BEGIN;
         List<String> ignored = ignored(options, mayBegin);
-        return ignored.isEmpty()
-                ? Optional.empty()
-                : Optional.of((mayBegin ? "A snapshot" : "The propagation " + options.propagation()) + " ignores "
-                        + ignored + ". Remove them, or set them where a transaction that writes begins");
+        if (!ignored.isEmpty()) {
+            conflicts.add((mayBegin ? "A snapshot" : "The propagation " + options.propagation()) + " ignores " + ignored
+                    + ". Remove them, or set them where a transaction that writes begins");
+        }
+        return conflicts;
     }
 
     private static List<String> ignored(GlobalTransactionOptions options, boolean mayBegin) {

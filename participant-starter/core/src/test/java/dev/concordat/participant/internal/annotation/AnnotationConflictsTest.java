@@ -7,7 +7,6 @@ import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.guard.StrictMode;
-import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +15,8 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 @ExtendWith(OutputCaptureExtension.class)
 class AnnotationConflictsTest {
@@ -38,12 +39,38 @@ class AnnotationConflictsTest {
 
         @GlobalTransactional(snapshot = "bank", tolerateLostCalls = true)
         void tolerantRead();
+
+        @GlobalTransactional
+        Mono<String> reactive();
+
+        @GlobalTransactional(idempotencyKey = "#id +", locks = "'a", resume = "(")
+        void malformed();
+
+        @GlobalTransactional(idempotencyKey = "#id", locks = "'a'", timeout = "1s", propagation = Propagation.NEVER)
+        void threeConflicts();
     }
 
     @GlobalTransactional(locks = "'a'", propagation = Propagation.NEVER)
     static class AnnotatedClass {}
 
+    @GlobalTransactional
+    static class ReactiveClass {
+        public Flux<String> all() {
+            return Flux.empty();
+        }
+    }
+
+    @GlobalTransactional
     static class Usable {
+        @GlobalTransactional(propagation = Propagation.SUPPORTS)
+        public Mono<String> reactiveOutside() {
+            return helper();
+        }
+
+        private Mono<String> helper() {
+            return Mono.empty();
+        }
+
         @GlobalTransactional(saga = true, idempotencyKey = "#id", locks = "'a'", timeout = "7d")
         public void saga() {}
 
@@ -61,17 +88,20 @@ class AnnotationConflictsTest {
         "joiningKey, must begin",
         "joiningResume, cannot join",
         "joiningConversation, 'ignores [timeout, prepare]'",
+        "reactive, returns a Mono",
+        "malformed, The idempotency key of",
+        "malformed, The locks of",
+        "malformed, The saga id of",
+        "threeConflicts, need a global transaction",
+        "threeConflicts, must begin",
+        "threeConflicts, ignores [timeout]",
         "tolerantRead, ignores [tolerateLostCalls]"
     })
-    void warnsOfAConflictAndRejectsItInStrictMode(String name, String problem, CapturedOutput output)
-            throws NoSuchMethodException {
-        Method method = Declarations.class.getMethod(name);
-
+    void warnsOfAConflictAndRejectsItInStrictMode(String name, String problem, CapturedOutput output) {
         start(Declarations.class, StrictMode.OFF);
 
         assertThat(output.getAll().lines()).anyMatch(line -> line.contains(name) && line.contains(problem));
-        assertThatThrownBy(() -> new AnnotationConflicts(StrictMode.ON).check(method, name))
-                .hasMessageContaining(problem);
+        assertThatThrownBy(() -> start(Declarations.class, StrictMode.ON)).hasMessageContainingAll(name, problem);
     }
 
     @Test
@@ -79,6 +109,7 @@ class AnnotationConflictsTest {
         start(Usable.class, StrictMode.ON);
 
         assertThatThrownBy(() -> start(AnnotatedClass.class, StrictMode.ON)).hasMessageContaining("AnnotatedClass");
+        assertThatThrownBy(() -> start(ReactiveClass.class, StrictMode.ON)).hasMessageContaining("returns a Flux");
     }
 
     private static void start(Class<?> lazyBean, StrictMode mode) {

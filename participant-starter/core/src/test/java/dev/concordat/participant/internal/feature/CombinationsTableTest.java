@@ -54,7 +54,7 @@ class CombinationsTableTest {
         GlobalTransactionOptions options = attribute.setter().apply(GlobalTransactionOptions.DEFAULTS);
         String conflicts = ATTRIBUTES.stream()
                 .filter(other ->
-                        OptionRules.conflict(other.setter().apply(options)).isPresent())
+                        !OptionRules.conflicts(other.setter().apply(options)).isEmpty())
                 .map(Attribute::name)
                 .collect(Collectors.joining(", "));
         return "| %s | %s | %s | %s |\n"
@@ -75,7 +75,8 @@ class CombinationsTableTest {
         if (callers.size() < CallerState.values().length - 1) {
             return callers.isEmpty() ? "no" : "only " + String.join(" or ", callers);
         }
-        return OptionRules.conflict(options.withPropagation(Propagation.MANDATORY))
+        return OptionRules.conflicts(options.withPropagation(Propagation.MANDATORY)).stream()
+                        .findFirst()
                         .isPresent()
                 ? "yes, but is ignored"
                 : "yes";
