@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import dev.concordat.participant.internal.context.PartialCopy;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.AbstractList;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,29 +47,55 @@ record ExtraOptions(
     }
 
     /**
-     * Returns the options for a record with these components. A copy keeps them. Another operation that only reuses rules
-     * must not get them, because a foreign key would skip its work.
+     * Returns the {@code noRollbackFor} of a record with these components. A copy keeps the options. Another operation that only
+     * reuses rules or a name must not get them, because a foreign key would skip its work. It becomes a {@link PartialCopy}.
      *
-     * @throws IllegalArgumentException if the call could be either
+     * @throws IllegalArgumentException if the call is an incomplete copy rather than another operation
      */
-    static ExtraOptions forConstructor(
-            @Nullable String name, List<?> rollbackFor, List<?> noRollbackFor, List<?> locks) {
-        List<?> rules = rollbackFor instanceof Exposed ? rollbackFor : noRollbackFor;
-        if (locks instanceof Exposed<?> source && rules instanceof Exposed) {
-            return source.options;
+    static <E> List<E> forConstructor(
+            @Nullable String name, List<?> rollbackFor, List<E> noRollbackFor, List<?> locks) {
+        if (noRollbackFor instanceof Carrier) {
+            return noRollbackFor;
         }
-        if ((locks instanceof Exposed ? locks : rules) instanceof Exposed<?> source
-                && (locks instanceof Exposed || Objects.equals(source.name, name))) {
-            throw new IllegalArgumentException("This copy of GlobalTransactionOptions would lose " + source.options
+        List<?> rules = rollbackFor instanceof Exposed ? rollbackFor : noRollbackFor;
+        if (!((locks instanceof Exposed ? locks : rules) instanceof Exposed<?> source)) {
+            return new Carrier<>(noRollbackFor, DEFAULTS, name == null ? List.of() : ExposedNames.optionsOf(name));
+        }
+        ExtraOptions options = source.origin.options;
+        if ((locks instanceof Exposed && rules instanceof Exposed) || options.equals(DEFAULTS)) {
+            return new Carrier<>(noRollbackFor, options, source.droppedOptions());
+        }
+        if (locks instanceof Exposed || Objects.equals(source.name, name)) {
+            throw new IllegalArgumentException("This copy of GlobalTransactionOptions would lose " + options
                     + ". Use the with methods, or pass the original's locks() and a list of its rules to the constructor with nine parameters."
                     + " To reuse only a list, pass List.copyOf(...) of it");
         }
-        return of(noRollbackFor);
+        return new Carrier<>(noRollbackFor, DEFAULTS, options.names());
     }
 
-    /** Returns an accessor's value: an ordinary list, by which the constructor can find these options again. */
-    <E> List<E> expose(List<E> list, @Nullable String name) {
-        return equals(DEFAULTS) ? List.copyOf(list) : new Exposed<>(list, this, name);
+    /** Returns an accessor's value: an ordinary list, by which the constructor can find the carrier's options again. */
+    static <E> List<E> expose(List<E> list, List<?> carrier, @Nullable String name) {
+        Carrier<?> origin = (Carrier<?>) carrier;
+        return origin.options.equals(DEFAULTS) && origin.dropped.isEmpty()
+                ? List.copyOf(list)
+                : new Exposed<>(list, origin, name);
+    }
+
+    @Nullable
+    String exposeName(@Nullable String name) {
+        return name == null || equals(DEFAULTS) ? name : ExposedNames.expose(name, names());
+    }
+
+    /** Returns the names of the options that are set. */
+    private List<String> names() {
+        return Stream.of(
+                        awaitCompletion == null ? "" : "awaitCompletion",
+                        snapshot.isEmpty() ? "" : "snapshot",
+                        idempotencyKey == null ? "" : "idempotencyKey",
+                        saga ? "saga" : "",
+                        resume == null ? "" : "resume")
+                .filter(name -> !name.isEmpty())
+                .toList();
     }
 
     /** Omits the key and its arguments, which may be confidential. */
@@ -77,21 +105,28 @@ record ExtraOptions(
                 + (idempotencyKey == null ? null : "(set)") + ", saga=" + saga + ", resume=" + resume;
     }
 
-    /** Returns an immutable copy of the list that carries these options. */
+    /** Returns a copy of a record's {@code noRollbackFor} that carries these options instead. */
     <E> List<E> attachTo(List<E> list) {
-        return new Carrier<>(List.copyOf(list), this);
+        List<String> dropped = new ArrayList<>(((Carrier<E>) list).dropped);
+        dropped.removeIf(option -> names().contains(option));
+        return new Carrier<>(list, this, dropped);
     }
 
-    private static final class Exposed<E> extends AbstractList<E> {
+    private static final class Exposed<E> extends AbstractList<E> implements PartialCopy {
 
         private final List<E> elements;
-        private final ExtraOptions options;
+        private final Carrier<?> origin;
         private final @Nullable String name;
 
-        Exposed(List<E> elements, ExtraOptions options, @Nullable String name) {
+        Exposed(List<E> elements, Carrier<?> origin, @Nullable String name) {
             this.elements = elements;
-            this.options = options;
+            this.origin = origin;
             this.name = name;
+        }
+
+        @Override
+        public List<String> droppedOptions() {
+            return List.copyOf(origin.dropped);
         }
 
         @Override
@@ -110,10 +145,12 @@ record ExtraOptions(
 
         private final List<E> elements;
         private final ExtraOptions options;
+        private final List<String> dropped;
 
-        Carrier(List<E> elements, ExtraOptions options) {
-            this.elements = elements;
+        Carrier(List<E> elements, ExtraOptions options, List<String> dropped) {
+            this.elements = List.copyOf(elements);
             this.options = options;
+            this.dropped = dropped;
         }
 
         @Override

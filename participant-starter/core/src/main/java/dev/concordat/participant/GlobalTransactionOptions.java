@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
  * options with the {@code with} methods. To change another component, pass the accessors' values, including {@link #locks()}
  * and at least one list of rules, to the canonical constructor: it then also copies the options that are not
- * components, such as the idempotency key.
+ * components, such as the idempotency key. Options that take only the name or the rules of others lack them, which
+ * the template logs, or rejects in strict mode.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
@@ -67,31 +68,36 @@ public record GlobalTransactionOptions(
         if (lockWait != null && lockWait.isNegative()) {
             throw new IllegalArgumentException("the wait for locks must not be negative");
         }
-        ExtraOptions extra = ExtraOptions.forConstructor(name, rollbackFor, noRollbackFor, locks);
+        noRollbackFor = ExtraOptions.forConstructor(name, rollbackFor, noRollbackFor, locks);
         locks = List.copyOf(locks);
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");
         }
         rollbackFor = List.copyOf(rollbackFor);
-        noRollbackFor = extra.attachTo(noRollbackFor);
+    }
+
+    /** Returns the label for logs and the scope of idempotency keys, or null. */
+    @Override
+    public @Nullable String name() {
+        return ExtraOptions.of(noRollbackFor).exposeName(name);
     }
 
     /** Returns the exceptions that do not abort. */
     @Override
     public List<Class<? extends Throwable>> noRollbackFor() {
-        return ExtraOptions.of(noRollbackFor).expose(noRollbackFor, name);
+        return ExtraOptions.expose(noRollbackFor, noRollbackFor, name);
     }
 
     /** Returns the exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
     @Override
     public List<Class<? extends Throwable>> rollbackFor() {
-        return ExtraOptions.of(noRollbackFor).expose(rollbackFor, name);
+        return ExtraOptions.expose(rollbackFor, noRollbackFor, name);
     }
 
     /** Returns the names of the locks to acquire before the work runs. */
     @Override
     public List<String> locks() {
-        return ExtraOptions.of(noRollbackFor).expose(locks, name);
+        return ExtraOptions.expose(locks, noRollbackFor, name);
     }
 
     /** Returns the longest wait until all databases show the commit, or null for {@code concordat.await-completion}. */

@@ -15,6 +15,7 @@ import dev.concordat.participant.internal.feature.RollbackRules;
 import dev.concordat.participant.internal.feature.TransactionFeature;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.internal.guard.StrictMode;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final LocalTransactionSuspender suspender;
     private final ScopePolicy policy;
     private final ContextlessWork contextless;
+    private final PartialCopyGuard partialCopies;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -42,6 +44,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.suspender = new LocalTransactionSuspender(managers);
         this.policy = policy;
         this.contextless = contextless;
+        this.partialCopies = new PartialCopyGuard(new StrictMode(policy.strict()));
     }
 
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */
@@ -53,6 +56,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        partialCopies.check(options);
         CallPlan plan = OptionRules.plan(options, CallerState.current());
         LocalTransactionSuspender.Suspended suspended = plan.suspendsCurrent() ? suspender.suspend() : null;
         boolean succeeded = false;

@@ -1,0 +1,44 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.context.PartialCopy;
+import dev.concordat.participant.internal.guard.StrictMode;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.IllegalTransactionStateException;
+
+/** Logs a {@link PartialCopy} once a day, or rejects it in strict mode. Thread-safe. */
+final class PartialCopyGuard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartialCopyGuard.class);
+    private static final String REMEDY =
+            "Use the with methods, or give another operation its own name and List.copyOf(...) of the rules";
+
+    private final StrictMode mode;
+    private final ExpiringCache<String, Boolean> warned =
+            new ExpiringCache<>(100, Duration.ofDays(1), System::nanoTime);
+
+    PartialCopyGuard(StrictMode mode) {
+        this.mode = mode;
+    }
+
+    void check(GlobalTransactionOptions options) {
+        List<String> dropped = options.locks() instanceof PartialCopy copy ? copy.droppedOptions() : List.of();
+        if (dropped.isEmpty()) {
+            return;
+        }
+        if (mode.strict()) {
+            throw new IllegalTransactionStateException(
+                    "A partial copy of GlobalTransactionOptions has lost " + dropped + ". " + REMEDY);
+        }
+        if (warned.putIfAbsent(String.valueOf(options.name()), true)) {
+            LOG.warn(
+                    "A partial copy of GlobalTransactionOptions has lost options. " + REMEDY + ", name={}, dropped={}",
+                    options.name(),
+                    dropped);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.concordat.participant.internal.initiator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.Propagation;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.ScopePolicy;
+import dev.concordat.participant.internal.feature.TransactionFeatures;
+import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+@ExtendWith(OutputCaptureExtension.class)
+class PartialCopyTest {
+
+    private final GlobalTransactionOptions keyed =
+            GlobalTransactionOptions.DEFAULTS.withName("pay").withIdempotencyKey("key");
+
+    @Test
+    void strictModeRejectsACopyWithNewLists() {
+        GlobalTransactionOptions copy = options(keyed.name(), new ArrayList<>(keyed.rollbackFor()));
+
+        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
+        assertThatThrownBy(() -> execute(copy.withName("other").withSaga(), true))
+                .hasMessageContaining("[idempotencyKey]");
+    }
+
+    @Test
+    void renamedCopyIsLoggedAndRejectedInStrictMode(CapturedOutput output) {
+        GlobalTransactionOptions copy = options("renamed", keyed.rollbackFor());
+
+        assertThat(execute(copy, false)).isEqualTo("ran");
+        assertThat(output).contains("name=renamed, dropped=[idempotencyKey]");
+        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
+    }
+
+    @Test
+    void acceptsACopyThatSetsTheOptionAgain() {
+        GlobalTransactionOptions original =
+                GlobalTransactionOptions.DEFAULTS.withName("pay").withSaga();
+
+        assertThat(execute(options(original.name(), List.of()).withSaga(), true))
+                .isEqualTo("ran");
+    }
+
+    @Test
+    void acceptsUnrelatedOptionsWithAnEqualName() {
+        assertThat(keyed.name()).isEqualTo("pay");
+
+        assertThat(execute(options("pay", List.copyOf(keyed.rollbackFor())), true))
+                .isEqualTo("ran");
+    }
+
+    private static GlobalTransactionOptions options(@Nullable String name, List<Class<? extends Throwable>> rules) {
+        return new GlobalTransactionOptions(name, null, Propagation.SUPPORTS, rules, List.of(), false);
+    }
+
+    private static String execute(GlobalTransactionOptions options, boolean strict) {
+        Clusters unused = new Clusters("concordat", () -> {
+            throw new AssertionError("SUPPORTS begins no transaction");
+        });
+        Duration time = Duration.ofSeconds(1);
+        Initiator initiator = Initiators.of(
+                unused,
+                new InitiatorSettings(new ParticipantName("shop"), time, time, time, time, PrepareMode.ON_RETURN));
+        return new CoordinatedTransactionTemplate(
+                        initiator,
+                        TransactionFeatures.of(),
+                        List::of,
+                        new ScopePolicy(strict, false),
+                        ContextlessWork.lenient())
+                .execute(options, transaction -> "ran");
+    }
+}
