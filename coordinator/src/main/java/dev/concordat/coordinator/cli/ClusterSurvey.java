@@ -10,15 +10,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -30,6 +27,7 @@ final class ClusterSurvey {
 
     private static final String CLUSTER = "v1/cluster";
     private static final int OK = 200;
+    private static final int MAX_CONCURRENCY = 64;
     private static final Pattern DISK_FREE =
             Pattern.compile("(?m)^concordat_disk_free(?:_bytes)?(?:\\{[^}]*})? (\\S+)$");
 
@@ -55,11 +53,11 @@ final class ClusterSurvey {
         SortedMap<String, URI> urlsByNode = new TreeMap<>();
         List<JsonNode> views = new ArrayList<>();
         List<URI> urls = clusterClient.urls();
-        List<@Nullable JsonNode> responses = runConcurrently(urls.stream()
-                .map(url -> (Callable<@Nullable JsonNode>) () -> view(url))
-                .toList());
+        List<Optional<JsonNode>> responses = urls.stream()
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENCY, url -> Optional.ofNullable(view(url))))
+                .toList();
         for (int i = 0; i < urls.size(); i++) {
-            JsonNode view = responses.get(i);
+            JsonNode view = responses.get(i).orElse(null);
             if (view != null) {
                 urlsByNode.put(view.path("node").asString(""), urls.get(i));
                 views.add(view);
@@ -73,11 +71,12 @@ final class ClusterSurvey {
         return new ClusterReading(
                 text(preferredView, "leader"),
                 preferredView.path("term").asLong(0),
-                runConcurrently(preferredView
+                preferredView
                         .path("members")
                         .valueStream()
-                        .map(member -> (Callable<NodeReading>) () -> node(member, urlsByNode.get(name(member))))
-                        .toList()),
+                        .gather(Gatherers.mapConcurrent(
+                                MAX_CONCURRENCY, member -> node(member, urlsByNode.get(name(member)))))
+                        .toList(),
                 instant(preferredView, "lostUntil"),
                 levels.active(),
                 levels.builds());
@@ -190,20 +189,5 @@ final class ClusterSurvey {
 
     private static @Nullable Instant instant(JsonNode node, String field) {
         return node.has(field) ? Instant.parse(node.path(field).asString("")) : null;
-    }
-
-    private static <T extends @Nullable Object> List<T> runConcurrently(List<Callable<T>> tasks) {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<T> responses = new ArrayList<>();
-            for (Future<T> future : threads.invokeAll(tasks)) {
-                responses.add(future.get());
-            }
-            return responses;
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof ClientFailure failure ? failure : new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientFailure("It was interrupted", "Try again");
-        }
     }
 }

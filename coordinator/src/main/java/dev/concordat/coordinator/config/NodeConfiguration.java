@@ -13,7 +13,6 @@ import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.SiteRules;
 import dev.concordat.protocol.internal.settings.SettingValues;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.InstantSource;
 import java.util.List;
@@ -74,11 +73,8 @@ class NodeConfiguration {
 
     @Bean
     MeterBinder clockMeters(ClusterClock clock) {
-        return registry -> Gauge.builder(
-                        CoordinatorMetric.CLOCK_SKEW.getName(),
-                        () -> clock.skew().toMillis() / 1000.0)
-                .description(CoordinatorMetric.CLOCK_SKEW.description())
-                .register(registry);
+        return registry ->
+                CoordinatorMetric.CLOCK_SKEW.gauge(registry, () -> clock.skew().toMillis() / 1000.0);
     }
 
     @Bean

@@ -8,6 +8,7 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.web.server.PortInUseException;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
@@ -43,7 +44,9 @@ final class StartupFailureAnalyzer implements FailureAnalyzer {
             case BeanCreationException fault ->
                 "sslBundleRegistry".equals(fault.getBeanName())
                         ? "spring.ssl.bundle: a certificate or key cannot be read ("
-                                + root(fault).getClass().getSimpleName() + ": " + rootMessage(fault)
+                                + NestedExceptionUtils.getMostSpecificCause(fault)
+                                        .getClass()
+                                        .getSimpleName() + ": " + rootMessage(fault)
                                 + "). Correct the file that is named, or its password."
                         : null;
             case BindException fault ->
@@ -54,16 +57,8 @@ final class StartupFailureAnalyzer implements FailureAnalyzer {
         };
     }
 
-    private static Throwable root(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
-    }
-
     static String rootMessage(Throwable failure) {
-        Throwable root = root(failure);
+        Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
         return root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     }
 }

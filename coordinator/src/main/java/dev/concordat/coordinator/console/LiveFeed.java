@@ -75,12 +75,6 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         }
     }
 
-    @Override
-    public void onLeaderReady(CoordinatorState state) {}
-
-    @Override
-    public void onNotLeader() {}
-
     private void tick() throws InterruptedException {
         Thread.sleep(PERIOD);
         SecondStats secondStats = throughputCounter.roll(

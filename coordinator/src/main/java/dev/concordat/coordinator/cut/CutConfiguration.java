@@ -13,7 +13,6 @@ import dev.concordat.coordinator.runtime.CutOrders;
 import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.PendingAcknowledgements;
 import dev.concordat.protocol.CutRequest;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -51,9 +50,7 @@ class CutConfiguration {
                 .register(meters);
         CutRunner runner = new CutRunner(cluster.value(), log, feed, gate, deliveries, pauses);
         feed.subscribe(runner);
-        Gauge.builder(CoordinatorMetric.CUTS_OPEN.getName(), runner, CutRunner::openCount)
-                .description(CoordinatorMetric.CUTS_OPEN.description())
-                .register(meters);
+        CoordinatorMetric.CUTS_OPEN.gauge(meters, runner::openCount);
         return runner;
     }
 

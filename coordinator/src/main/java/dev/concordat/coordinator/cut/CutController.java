@@ -50,14 +50,8 @@ final class CutController {
 
     CutController(TypedRelay<CutCall, CutCall.Response> leader, MeterRegistry meters) {
         this.leader = leader;
-        this.served = counter(CoordinatorMetric.CUTS_SERVED, meters);
-        this.failed = counter(CoordinatorMetric.CUTS_FAILED, meters);
-    }
-
-    private static Counter counter(CoordinatorMetric metric, MeterRegistry meters) {
-        return Counter.builder(metric.getName())
-                .description(metric.description())
-                .register(meters);
+        this.served = CoordinatorMetric.CUTS_SERVED.counter(meters);
+        this.failed = CoordinatorMetric.CUTS_FAILED.counter(meters);
     }
 
     @PostMapping(CutRequest.PATH)

@@ -6,7 +6,6 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
-import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.LockWaits;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.TransactionEvent;
@@ -267,9 +266,6 @@ final class DeadlockDetector implements AppliedListener {
             lock.unlock();
         }
     }
-
-    @Override
-    public void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     @Override
     public void onLeaderReady(CoordinatorState applied) {

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.lra;
 
 import dev.concordat.coordinator.observability.CoordinatorMetric;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +32,7 @@ final class LraMeters {
     LraMeters(MeterRegistry registry, LraStore store) {
         this.store = store;
         for (CoordinatorMetric metric : CONDITIONS.keySet()) {
-            Gauge.builder(metric.getName(), () -> count(metric))
-                    .description(metric.description())
-                    .register(registry);
+            metric.gauge(registry, () -> count(metric));
         }
     }
 

@@ -17,7 +17,6 @@ import dev.concordat.coordinator.transaction.TransactionTable;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.ref.WeakReference;
 import java.time.InstantSource;
@@ -173,10 +172,7 @@ final class CoordinatorMeters implements AppliedListener {
     }
 
     private void gauge(CoordinatorMetric metric, Supplier<Number> value) {
-        Gauge.builder(metric.getName(), value)
-                .description(metric.description())
-                .baseUnit(metric.getBaseUnit())
-                .register(registry);
+        metric.gauge(registry, value);
     }
 
     private Counter counter(Decision decision, String reason) {
@@ -202,10 +198,4 @@ final class CoordinatorMeters implements AppliedListener {
             case Aborted done -> Objects.requireNonNull(aborted.get(done.reason()));
         };
     }
-
-    @Override
-    public void onLeaderReady(CoordinatorState state) {}
-
-    @Override
-    public void onNotLeader() {}
 }

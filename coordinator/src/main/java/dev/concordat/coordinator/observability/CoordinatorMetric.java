@@ -1,8 +1,12 @@
 package dev.concordat.coordinator.observability;
 
 import io.micrometer.common.docs.KeyName;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,5 +182,13 @@ public enum CoordinatorMetric implements MeterDocumentation {
 
     public String description() {
         return description;
+    }
+
+    public void gauge(MeterRegistry registry, Supplier<Number> value) {
+        Gauge.builder(meterName, value).description(description).baseUnit(unit).register(registry);
+    }
+
+    public Counter counter(MeterRegistry registry, String... tags) {
+        return Counter.builder(meterName).description(description).tags(tags).register(registry);
     }
 }

@@ -5,8 +5,6 @@ import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Effect;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +23,6 @@ final class LeadershipLogger implements AppliedListener {
         this.log = log;
         feed.subscribe(this);
     }
-
-    @Override
-    public void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     @Override
     public void onLeaderReady(CoordinatorState state) {

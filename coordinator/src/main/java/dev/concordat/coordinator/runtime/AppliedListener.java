@@ -11,7 +11,7 @@ import java.util.List;
 public interface AppliedListener {
 
     /** Called after an entry was applied on this node. */
-    void onApplied(List<Effect> effects, CoordinatorState after);
+    default void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     /**
      * Called when this node is the leader and has applied all earlier entries. The listener must compute outstanding
@@ -19,8 +19,8 @@ public interface AppliedListener {
      *
      * @param state the state after all entries applied so far
      */
-    void onLeaderReady(CoordinatorState state);
+    default void onLeaderReady(CoordinatorState state) {}
 
     /** Called when this node is not, or is no longer, the leader. May be called repeatedly. */
-    void onNotLeader();
+    default void onNotLeader() {}
 }

@@ -83,10 +83,4 @@ public final class CompletionWatch implements AppliedListener {
             }
         }
     }
-
-    @Override
-    public void onLeaderReady(CoordinatorState state) {}
-
-    @Override
-    public void onNotLeader() {}
 }

@@ -91,12 +91,6 @@ public final class DeliveryWatch implements AppliedListener {
         }
     }
 
-    @Override
-    public void onLeaderReady(CoordinatorState state) {}
-
-    @Override
-    public void onNotLeader() {}
-
     private final class WatchedCall implements PendingCall<Reply> {
 
         private final TransactionId id;

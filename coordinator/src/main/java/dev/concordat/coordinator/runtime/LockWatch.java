@@ -68,10 +68,4 @@ public final class LockWatch implements AppliedListener {
             });
         }
     }
-
-    @Override
-    public void onLeaderReady(CoordinatorState state) {}
-
-    @Override
-    public void onNotLeader() {}
 }

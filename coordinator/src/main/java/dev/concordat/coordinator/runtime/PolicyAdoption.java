@@ -2,9 +2,7 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Policy;
-import java.util.List;
 
 /** Writes a new leader's configured policy to the log, so that all replicas apply the same limits. */
 public final class PolicyAdoption implements AppliedListener {
@@ -24,10 +22,4 @@ public final class PolicyAdoption implements AppliedListener {
             var ignored = proposer.submit(new Command.AdoptPolicy(configured));
         }
     }
-
-    @Override
-    public void onApplied(List<Effect> effects, CoordinatorState after) {}
-
-    @Override
-    public void onNotLeader() {}
 }

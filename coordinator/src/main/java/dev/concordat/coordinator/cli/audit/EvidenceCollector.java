@@ -5,7 +5,6 @@ import dev.concordat.coordinator.cli.audit.rules.Evidence;
 import dev.concordat.coordinator.cli.audit.rules.ParticipantDatabases;
 import dev.concordat.coordinator.cli.audit.rules.PurgeHorizon;
 import dev.concordat.coordinator.cli.audit.rules.ReportedStatus;
-import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
@@ -15,7 +14,6 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +21,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,8 +75,7 @@ final class EvidenceCollector {
      */
     Evidence firstPass(Duration since) {
         lostUntil = clusterClient.lostUntil();
-        List<DatabaseReading> readings = runConcurrently(
-                databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.readRecent(since)));
+        List<DatabaseReading> readings = mapConcurrently(databases, database -> database.readRecent(since));
         SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
         TransactionReader.TransactionListing transactionListing =
                 transactions.decided(clock.instant().minus(since));
@@ -141,8 +134,7 @@ final class EvidenceCollector {
     }
 
     private List<DatabaseReading> readDatabases(Collection<TransactionId> transactions) {
-        return runConcurrently(
-                databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.readByIds(transactions)));
+        return mapConcurrently(databases, database -> database.readByIds(transactions));
     }
 
     private SortedSet<TransactionId> transactionsIn(Collection<DatabaseReading> readings) {
@@ -161,8 +153,7 @@ final class EvidenceCollector {
             progress.println("querying the coordinators for " + transactions.size() + " transactions");
         }
         SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
-        runConcurrently(transactions.stream().map(transaction -> (Callable<Map.Entry<TransactionId, ReportedStatus>>)
-                        () -> Map.entry(transaction, queryStatus(transaction))))
+        mapConcurrently(transactions, transaction -> Map.entry(transaction, queryStatus(transaction)))
                 .forEach(entry -> statuses.put(entry.getKey(), entry.getValue()));
         return statuses;
     }
@@ -183,24 +174,9 @@ final class EvidenceCollector {
         };
     }
 
-    private static <T> List<T> runConcurrently(Stream<Callable<T>> tasks) {
-        try (ExecutorService threads =
-                Executors.newFixedThreadPool(MAX_CONCURRENCY, Thread.ofVirtual().factory())) {
-            List<Future<T>> futures = tasks.map(threads::submit).toList();
-            try {
-                List<T> results = new ArrayList<>();
-                for (Future<T> future : futures) {
-                    results.add(future.get());
-                }
-                return results;
-            } catch (ExecutionException e) {
-                futures.forEach(future -> future.cancel(true));
-                throw e.getCause() instanceof ClientFailure failure ? failure : new IllegalStateException(e.getCause());
-            } catch (InterruptedException e) {
-                futures.forEach(future -> future.cancel(true));
-                Thread.currentThread().interrupt();
-                throw new ClientFailure("It was interrupted", "Try again");
-            }
-        }
+    private static <T, R> List<R> mapConcurrently(Collection<T> items, Function<T, R> request) {
+        return items.stream()
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENCY, request))
+                .toList();
     }
 }

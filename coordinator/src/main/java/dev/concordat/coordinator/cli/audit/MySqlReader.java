@@ -5,16 +5,12 @@ import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.rules.MySqlServerReading;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.ServerReading;
-import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.internal.XaNames;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,15 +66,14 @@ final class MySqlReader implements ProductReader {
     @Override
     public void setStatementTimeout(Connection connection) throws SQLException {
         boolean isMariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(
-                    isMariaDb ? "set session max_statement_time = 30" : "set session max_execution_time = 30000");
-        }
+        Queries.execute(
+                connection,
+                isMariaDb ? "set session max_statement_time = 30" : "set session max_execution_time = 30000");
     }
 
     @Override
     public boolean isStandby(Connection connection) throws SQLException {
-        return ProductReader.queryBoolean(
+        return Queries.isTrue(
                 connection,
                 "select concat(@@read_only) not in ('0', 'OFF') or concat(@@innodb_read_only) not in ('0', 'OFF')");
     }
@@ -99,15 +94,11 @@ final class MySqlReader implements ProductReader {
     }
 
     private static List<Xid> recover(Connection connection) throws SQLException {
-        List<Xid> found = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("xa recover")) {
-            while (row.next()) {
-                String data = new String(row.getBytes("data"), StandardCharsets.ISO_8859_1);
-                int length = row.getInt("gtrid_length");
-                found.add(new Xid(data.substring(0, length), data.substring(length), row.getLong("formatID")));
-            }
-        }
+        List<Xid> found = Queries.list(connection, "xa recover", row -> {
+            String data = new String(row.getBytes("data"), StandardCharsets.ISO_8859_1);
+            int length = row.getInt("gtrid_length");
+            return new Xid(data.substring(0, length), data.substring(length), row.getLong("formatID"));
+        });
         found.removeIf(
                 xid -> !xid.bqual().startsWith(XaNames.PREFIX) || !xid.gtrid().matches("\\w{26}:[\\w.-]{1,32}"));
         return found;
@@ -115,42 +106,34 @@ final class MySqlReader implements ProductReader {
 
     private Optional<PreparedBranch> branch(Connection connection, String database, Xid xid) throws SQLException {
         String[] key = xid.gtrid().split(":", 2);
-        try (PreparedStatement statement = connection.prepareStatement("select participant, coordinator, database(), "
-                + ageMillis() + " from concordat_fence where transaction_id = ? and branch = ?")) {
-            statement.setString(1, key[0]);
-            statement.setString(2, key[1]);
-            try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
-                    if (XaNames.qualifier(row.getString(1), row.getString(3), row.getString(2))
-                            .equals(xid.bqual())) {
-                        return Optional.of(new PreparedBranch(
-                                database,
-                                row.getString(2),
-                                BranchName.of(key[0], key[1], row.getString(1)),
-                                Duration.ofMillis(xid.format()),
-                                Duration.ofMillis(row.getLong(4)),
-                                List.of(),
-                                null,
-                                "'" + xid.gtrid() + "','" + xid.bqual() + "'," + xid.format()));
-                    }
-                }
+        String sql = "select participant, coordinator, database(), " + ageMillis()
+                + " from concordat_fence where transaction_id = ? and branch = ?";
+        Queries.RowMapper<Optional<PreparedBranch>> ifOwn = Queries.validating("concordat_fence", database, row -> {
+            if (!XaNames.qualifier(row.getString(1), row.getString(3), row.getString(2))
+                    .equals(xid.bqual())) {
                 return Optional.empty();
             }
-        } catch (IllegalArgumentException malformed) {
-            throw new ClientFailure(
-                    "concordat_fence of " + database + " holds a row that no participant writes: "
-                            + malformed.getMessage(),
-                    "Find out who wrote it");
-        }
+            return Optional.of(new PreparedBranch(
+                    database,
+                    row.getString(2),
+                    BranchName.of(key[0], key[1], row.getString(1)),
+                    Duration.ofMillis(xid.format()),
+                    Duration.ofMillis(row.getLong(4)),
+                    List.of(),
+                    null,
+                    "'" + xid.gtrid() + "','" + xid.bqual() + "'," + xid.format()));
+        });
+        return Queries.list(connection, sql, ifOwn, key[0], key[1]).stream()
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     @Override
     public ServerReading server(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(SERVER)) {
-            row.next();
-            return new MySqlServerReading(row.getString(1), row.getBoolean(2), row.getBoolean(3));
-        }
+        return Queries.one(
+                connection,
+                SERVER,
+                row -> new MySqlServerReading(row.getString(1), row.getBoolean(2), row.getBoolean(3)));
     }
 
     @Override
@@ -173,7 +156,7 @@ final class MySqlReader implements ProductReader {
 
     private static boolean exists(Connection connection, String table) throws SQLException {
         try {
-            return ProductReader.queryBoolean(connection, "select count(*) = 0 from " + table + " where 1 = 0");
+            return Queries.isTrue(connection, "select count(*) = 0 from " + table + " where 1 = 0");
         } catch (SQLException e) {
             if (e.getErrorCode() == NO_SUCH_TABLE) {
                 return false;

@@ -2,9 +2,7 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.rules.BranchName;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
-import dev.concordat.coordinator.cli.client.ClientFailure;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,23 +29,10 @@ record OutboxReader(String database, DatabaseUrl url, String cluster, ReadLimits
 
     /** Adds the branches up to the limit, and returns whether there are more. */
     boolean read(Connection connection, List<PreparedBranch> found) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(query())) {
-            statement.setInt(1, limits.prepared() + 1);
-            try (ResultSet row = statement.executeQuery()) {
-                for (int read = 0; row.next(); read++) {
-                    if (read == limits.prepared()) {
-                        return true;
-                    }
-                    found.add(branch(row));
-                }
-                return false;
-            }
-        } catch (IllegalArgumentException malformed) {
-            throw new ClientFailure(
-                    "concordat_outbox of " + url.redacted() + " holds a row that no participant writes: "
-                            + malformed.getMessage(),
-                    "Find out who wrote it");
-        }
+        Queries.RowMapper<PreparedBranch> mapper = Queries.validating("concordat_outbox", url.redacted(), this::branch);
+        List<PreparedBranch> held = Queries.list(connection, query(), mapper, limits.prepared() + 1);
+        held.stream().limit(limits.prepared()).forEach(found::add);
+        return held.size() > limits.prepared();
     }
 
     private PreparedBranch branch(ResultSet row) throws SQLException {

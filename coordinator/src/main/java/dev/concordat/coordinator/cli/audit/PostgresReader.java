@@ -10,7 +10,6 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,14 +74,12 @@ final class PostgresReader implements ProductReader {
     public void setStatementTimeout(Connection connection) throws SQLException {
         // The driver streams results only inside a transaction.
         connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("set local statement_timeout = 30000");
-        }
+        Queries.execute(connection, "set local statement_timeout = 30000");
     }
 
     @Override
     public boolean isStandby(Connection connection) throws SQLException {
-        return ProductReader.queryBoolean(connection, "select pg_is_in_recovery()");
+        return Queries.isTrue(connection, "select pg_is_in_recovery()");
     }
 
     @Override
@@ -113,34 +110,32 @@ final class PostgresReader implements ProductReader {
 
     @Override
     public ServerReading server(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(SERVER)) {
-            row.next();
-            return new PostgresServerReading(
-                    row.getString("address"),
-                    row.getTimestamp("started").toInstant(),
-                    row.getBoolean("fsync"),
-                    row.getBoolean("full_page_writes"),
-                    row.getString("synchronous_commit"),
-                    row.getInt("slots"),
-                    row.getInt("used"),
-                    row.getLong("oldest"),
-                    row.getLong("freeze"));
-        }
+        return Queries.one(
+                connection,
+                SERVER,
+                row -> new PostgresServerReading(
+                        row.getString("address"),
+                        row.getTimestamp("started").toInstant(),
+                        row.getBoolean("fsync"),
+                        row.getBoolean("full_page_writes"),
+                        row.getString("synchronous_commit"),
+                        row.getInt("slots"),
+                        row.getInt("used"),
+                        row.getLong("oldest"),
+                        row.getLong("freeze")));
     }
 
     @Override
     public boolean hasFence(Connection connection) throws SQLException {
-        return ProductReader.queryBoolean(connection, "select to_regclass('concordat_fence') is not null");
+        return Queries.isTrue(connection, "select to_regclass('concordat_fence') is not null");
     }
 
     @Override
     public DatabaseReading.TableAccess access(Connection connection, String table) throws SQLException {
-        if (ProductReader.queryBoolean(connection, "select to_regclass('" + table + "') is null")) {
+        if (Queries.isTrue(connection, "select to_regclass('" + table + "') is null")) {
             return DatabaseReading.TableAccess.ABSENT;
         }
-        return ProductReader.queryBoolean(
-                        connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
+        return Queries.isTrue(connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
                 ? DatabaseReading.TableAccess.READ
                 : DatabaseReading.TableAccess.UNREADABLE;
     }

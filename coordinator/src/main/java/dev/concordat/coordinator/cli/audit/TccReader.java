@@ -2,15 +2,12 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.rules.BranchName;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
-import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -47,19 +44,7 @@ record TccReader(String database, DatabaseUrl url, ReadLimits limits) {
     }
 
     private List<PreparedBranch> select(Connection connection, String rest) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(query(rest));
-                ResultSet row = statement.executeQuery()) {
-            List<PreparedBranch> branches = new ArrayList<>();
-            while (row.next()) {
-                branches.add(branch(row));
-            }
-            return branches;
-        } catch (IllegalArgumentException malformed) {
-            throw new ClientFailure(
-                    "concordat_tcc of " + url.redacted() + " holds a row that no participant writes: "
-                            + malformed.getMessage(),
-                    "Find out who wrote it");
-        }
+        return Queries.list(connection, query(rest), Queries.validating("concordat_tcc", url.redacted(), this::branch));
     }
 
     private PreparedBranch branch(ResultSet row) throws SQLException {

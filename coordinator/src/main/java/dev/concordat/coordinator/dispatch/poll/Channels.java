@@ -3,7 +3,6 @@ package dev.concordat.coordinator.dispatch.poll;
 import dev.concordat.coordinator.dispatch.CallResult;
 import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.protocol.PollOrder;
 import dev.concordat.protocol.PollRequest;
@@ -11,7 +10,6 @@ import dev.concordat.protocol.PollResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -144,9 +142,6 @@ final class Channels implements AppliedListener {
     static long now() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
-
-    @Override
-    public void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     @Override
     public void onLeaderReady(CoordinatorState state) {

@@ -92,14 +92,7 @@ final class ClockComparison implements AutoCloseable {
     }
 
     private RaftClientRequest request(RaftPeer voter) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(voter.getId())
-                .setGroupId(division.getMemberId().getGroupId())
-                .setCallId(EntrySender.newCallId())
-                .setMessage(Message.valueOf(QUERY))
-                .setType(RaftClientRequest.staleReadRequestType(0))
-                .build();
+        return EntrySender.localQuery(client, voter, division.getMemberId().getGroupId(), Message.valueOf(QUERY));
     }
 
     private long ownOffset() {

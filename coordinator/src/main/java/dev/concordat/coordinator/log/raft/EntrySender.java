@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.RaftException;
@@ -174,5 +175,17 @@ final class EntrySender implements AutoCloseable {
     @Override
     public void close() throws IOException {
         rpc.close();
+    }
+
+    /** Returns a query that the addressed node serves itself, whether or not it leads. */
+    static RaftClientRequest localQuery(ClientId client, RaftPeer to, RaftGroupId group, Message query) {
+        return RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(to.getId())
+                .setGroupId(group)
+                .setCallId(newCallId())
+                .setMessage(query)
+                .setType(RaftClientRequest.staleReadRequestType(0))
+                .build();
     }
 }

@@ -91,16 +91,7 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     private boolean queryFlag(RaftPeer peer, String query) throws IOException {
-        RaftClientReply reply = send(
-                peer,
-                RaftClientRequest.newBuilder()
-                        .setClientId(client)
-                        .setServerId(peer.getId())
-                        .setGroupId(group)
-                        .setCallId(EntrySender.newCallId())
-                        .setMessage(Message.valueOf(query))
-                        .setType(RaftClientRequest.staleReadRequestType(0))
-                        .build());
+        RaftClientReply reply = send(peer, EntrySender.localQuery(client, peer, group, Message.valueOf(query)));
         return reply.isSuccess() && reply.getMessage().getContent().equals(CoordinatorStateMachine.YES);
     }
 

@@ -112,14 +112,11 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
     }
 
     private RaftClientRequest request(RaftPeer to, byte[] content) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(to.getId())
-                .setGroupId(division.getGroup().getGroupId())
-                .setCallId(EntrySender.newCallId())
-                .setMessage(Message.valueOf(PREFIX.concat(ByteString.copyFrom(content))))
-                .setType(RaftClientRequest.staleReadRequestType(0))
-                .build();
+        return EntrySender.localQuery(
+                client,
+                to,
+                division.getGroup().getGroupId(),
+                Message.valueOf(PREFIX.concat(ByteString.copyFrom(content))));
     }
 
     @Override

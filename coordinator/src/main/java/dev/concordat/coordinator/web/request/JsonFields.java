@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -54,14 +55,8 @@ public final class JsonFields {
     }
 
     public @Nullable String optionalRawText(String field) {
-        JsonNode value = find(field);
-        if (value == null) {
-            return null;
-        }
-        if (!value.isString()) {
-            throw invalid(field, "must be a string");
-        }
-        return value.stringValue();
+        JsonNode value = find(field, JsonNode::isString, "must be a string");
+        return value == null ? null : value.stringValue();
     }
 
     /** Reads and parses a string. {@code parser} reports errors with an {@link IllegalArgumentException}. */
@@ -100,10 +95,7 @@ public final class JsonFields {
 
     /** Reads an array of strings, and parses each as {@link #value} does. */
     public <T> List<T> values(String field, Function<String, T> parser) {
-        JsonNode value = required(field, find(field));
-        if (!value.isArray()) {
-            throw invalid(field, "must be an array of strings");
-        }
+        JsonNode value = required(field, find(field, JsonNode::isArray, "must be an array of strings"));
         List<T> items = new ArrayList<>();
         for (JsonNode item : value) {
             String itemField = field + "[" + items.size() + "]";
@@ -116,14 +108,8 @@ public final class JsonFields {
     }
 
     public @Nullable Boolean optionalFlag(String field) {
-        JsonNode value = find(field);
-        if (value == null) {
-            return null;
-        }
-        if (!value.isBoolean()) {
-            throw invalid(field, "must be true or false");
-        }
-        return value.booleanValue();
+        JsonNode value = find(field, JsonNode::isBoolean, "must be true or false");
+        return value == null ? null : value.booleanValue();
     }
 
     public <T> List<T> list(String field, Function<JsonFields, T> reader) {
@@ -131,12 +117,9 @@ public final class JsonFields {
     }
 
     public <T> @Nullable List<T> optionalList(String field, Function<JsonFields, T> reader) {
-        JsonNode value = find(field);
+        JsonNode value = find(field, JsonNode::isArray, "must be an array");
         if (value == null) {
             return null;
-        }
-        if (!value.isArray()) {
-            throw invalid(field, "must be an array");
         }
         List<T> items = new ArrayList<>();
         for (JsonNode item : value) {
@@ -166,10 +149,7 @@ public final class JsonFields {
 
     /** Reads a required object. */
     public <T> T object(String field, Function<JsonFields, T> reader) {
-        JsonNode value = required(field, find(field));
-        if (!value.isObject()) {
-            throw invalid(field, "must be an object");
-        }
+        JsonNode value = required(field, find(field, JsonNode::isObject, "must be an object"));
         return new JsonFields(value, path + field + ".").readStrictly(reader);
     }
 
@@ -177,6 +157,14 @@ public final class JsonFields {
         readFields.add(field);
         JsonNode value = object.get(field);
         return value == null || value.isNull() ? null : value;
+    }
+
+    private @Nullable JsonNode find(String field, Predicate<JsonNode> hasType, String problem) {
+        JsonNode value = find(field);
+        if (value != null && !hasType.test(value)) {
+            throw invalid(field, problem);
+        }
+        return value;
     }
 
     private <T> T required(String field, @Nullable T value) {
