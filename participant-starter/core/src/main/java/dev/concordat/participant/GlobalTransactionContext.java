@@ -71,7 +71,7 @@ public final class GlobalTransactionContext {
      * @see ToleratesRollback
      */
     public static <T extends @Nullable Object> T toleratingRollback(Supplier<T> work) {
-        LocalWorkResolver.Tolerance tolerance = LocalWorkResolver.tolerate();
+        BranchScope.Binding tolerance = LocalWorkResolver.tolerate();
         try {
             return work.get();
         } finally {

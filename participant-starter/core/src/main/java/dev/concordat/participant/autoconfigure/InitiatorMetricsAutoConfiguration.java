@@ -7,9 +7,7 @@ import dev.concordat.participant.internal.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.snapshot.SnapshotReader;
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Locale;
@@ -31,11 +29,8 @@ class InitiatorMetricsAutoConfiguration {
     @ConditionalOnMissingBean(name = "concordatInitiatorMeters")
     MeterBinder concordatInitiatorMeters(IncompleteCommits commits) {
         ParticipantMetric metric = ParticipantMetric.INCOMPLETE_COMMITS;
-        return registry -> commits.addListener(participant -> Counter.builder(metric.getName())
-                .description(metric.description())
-                .tag("participant", participant)
-                .register(registry)
-                .increment());
+        return registry -> commits.addListener(participant ->
+                metric.counter(registry, "participant", participant).increment());
     }
 
     @Bean
@@ -69,14 +64,9 @@ class InitiatorMetricsAutoConfiguration {
         ParticipantMetric reads = ParticipantMetric.SNAPSHOT_READS;
         ParticipantMetric open = ParticipantMetric.SNAPSHOTS_OPEN;
         return registry -> {
-            reader.ifAvailable(bean -> bean.addListener(outcome -> Counter.builder(reads.getName())
-                    .description(reads.description())
-                    .tag("outcome", outcome)
-                    .register(registry)
-                    .increment()));
-            orders.ifAvailable(bean -> Gauge.builder(open.getName(), bean::openCount)
-                    .description(open.description())
-                    .register(registry));
+            reader.ifAvailable(bean -> bean.addListener(
+                    outcome -> reads.counter(registry, "outcome", outcome).increment()));
+            orders.ifAvailable(bean -> open.gauge(registry, bean::openCount));
         };
     }
 }

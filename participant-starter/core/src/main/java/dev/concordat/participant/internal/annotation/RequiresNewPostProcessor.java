@@ -126,7 +126,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
                         call.getMethod());
             }
             PersistenceContexts contexts = independent ? PersistenceContexts.suspend(call.getArguments()) : null;
-            RequiresNew.Mark mark = RequiresNew.mark();
+            BranchScope.Binding mark = RequiresNew.mark();
             try {
                 return call.proceed();
             } finally {
@@ -142,7 +142,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            RequiresNew.Mark cleared = RequiresNew.clearMark();
+            BranchScope.Binding cleared = RequiresNew.clearMark();
             try {
                 return call.proceed();
             } finally {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.annotation;
 
 import dev.concordat.participant.ToleratesRollback;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
@@ -20,7 +21,7 @@ public final class ToleratesRollbackPostProcessor extends AbstractBeanFactoryAwa
         // Before the post-processor of @Async, so that this advice is inside it and runs on the method's thread.
         setOrder(LOWEST_PRECEDENCE - 1);
         MethodInterceptor tolerating = call -> {
-            LocalWorkResolver.Tolerance tolerance = LocalWorkResolver.tolerate();
+            BranchScope.Binding tolerance = LocalWorkResolver.tolerate();
             try {
                 return call.proceed();
             } finally {

@@ -35,7 +35,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     private final Clusters clusters;
-    private final ClusterSource source;
+    private final ConfiguredClusters source;
     private final ScheduledThreadPoolExecutor threads =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concordat-clusters"));
     private final ReentrantLock refreshLock = new ReentrantLock();
@@ -45,7 +45,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private @Nullable String lastProblem;
 
     /** Reads the source, and waits briefly for the first check of each cluster. Throws if a configured cluster is unusable. */
-    public ClusterMonitor(Clusters clusters, ClusterSource source) {
+    public ClusterMonitor(Clusters clusters, ConfiguredClusters source) {
         this.clusters = clusters;
         this.source = source;
         await(apply(source.shares()));

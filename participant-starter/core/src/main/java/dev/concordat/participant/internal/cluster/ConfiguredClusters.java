@@ -19,7 +19,7 @@ import org.springframework.boot.context.properties.source.UnboundElementsSourceF
 import org.springframework.core.env.Environment;
 
 /** Reads the clusters from the environment and, if enabled, from the registry. Thread-safe. */
-public final class ConfiguredClusters implements ClusterSource {
+public final class ConfiguredClusters {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredClusters.class);
     private static final String CLUSTERS = ClustersProperties.PREFIX + ".clusters";
@@ -117,7 +117,7 @@ public final class ConfiguredClusters implements ClusterSource {
         }
     }
 
-    @Override
+    /** Returns the current share of each cluster by its id, including the default cluster. May block, and may throw. */
     public Map<String, ClusterShare> shares() {
         ClustersProperties current = properties;
         return shares(current, current.discoverClusters() ? registered() : Map.of());
@@ -167,12 +167,12 @@ public final class ConfiguredClusters implements ClusterSource {
         return registered;
     }
 
-    @Override
+    /** Creates the client of a cluster that {@link #shares()} has returned, other than the default one. */
     public CoordinatorClient connect(String id) {
         return clients.create(CLUSTERS + "." + id, id, properties.clusters().getOrDefault(id, Entry.EMPTY));
     }
 
-    @Override
+    /** Whether the list can change without notice, so that it must be read periodically. */
     public boolean isPolled() {
         return properties.discoverClusters();
     }

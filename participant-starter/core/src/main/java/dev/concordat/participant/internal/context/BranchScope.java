@@ -261,7 +261,7 @@ public final class BranchScope {
         return Optional.ofNullable(failureHint.get());
     }
 
-    /** One entry in a thread's stack of bound scopes. Close it on the thread that created it. */
+    /** Undoes a change to a thread's context, such as a bound scope. Close it on the thread that created it. */
     public interface Binding extends AutoCloseable {
         @Override
         void close();

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -29,14 +28,7 @@ public final class CallbackThreads implements AutoCloseable {
      */
     public CallbackThreads(int size, int queue, Duration shutdownTimeout) {
         this.shutdownTimeout = shutdownTimeout;
-        this.threads = new ThreadPoolExecutor(
-                size,
-                size,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(queue),
-                DaemonThreads.numbered("concordat-after-outcome-"));
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = DaemonThreads.pool(size, queue, DaemonThreads.numbered("concordat-after-outcome-"));
     }
 
     /** Returns false if the pool rejects the work, which then never runs. */

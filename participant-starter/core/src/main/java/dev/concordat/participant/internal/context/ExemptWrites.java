@@ -16,7 +16,7 @@ public final class ExemptWrites {
     }
 
     /** Suspends the current global transaction, if any, and exempts the thread's writes until the result is closed. */
-    public static Exemption begin() {
+    public static BranchScope.Binding begin() {
         boolean outermost = !areActive();
         ACTIVE.set(true);
         BranchScope.Binding unbound = BranchScope.bindNone();
@@ -30,18 +30,11 @@ public final class ExemptWrites {
 
     /** Runs the work between {@link #begin} and its end. */
     public static <T extends @Nullable Object> T call(Supplier<T> work) {
-        Exemption exemption = begin();
+        BranchScope.Binding exemption = begin();
         try {
             return work.get();
         } finally {
             exemption.close();
         }
-    }
-
-    /** Ends the exemption when closed. Close it on the thread that created it. */
-    @FunctionalInterface
-    public interface Exemption extends AutoCloseable {
-        @Override
-        void close();
     }
 }

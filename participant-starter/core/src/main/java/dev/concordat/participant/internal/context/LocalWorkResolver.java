@@ -100,7 +100,7 @@ public final class LocalWorkResolver {
     /**
      * Allows the global transaction to commit without work that rolls back on this thread, until the result is closed.
      */
-    public static Tolerance tolerate() {
+    public static BranchScope.Binding tolerate() {
         Integer previous = TOLERATED.get();
         TOLERATED.set(previous == null ? 1 : previous + 1);
         return () -> {
@@ -110,12 +110,5 @@ public final class LocalWorkResolver {
                 TOLERATED.set(previous);
             }
         };
-    }
-
-    /** Ends the tolerance when closed. Close it on the thread that created it. */
-    @FunctionalInterface
-    public interface Tolerance extends AutoCloseable {
-        @Override
-        void close();
     }
 }

@@ -16,7 +16,7 @@ public final class RequiresNew {
      * Marks transactions that begin before the result is closed as independent of the thread's current scope. A scope
      * that begins after this call belongs to the same method, so the method's work stays part of it.
      */
-    public static Mark mark() {
+    public static BranchScope.Binding mark() {
         return set(BranchScope.current().orElse(null));
     }
 
@@ -24,11 +24,11 @@ public final class RequiresNew {
      * Clears the mark until the result is closed. The marked transaction has begun, and the mark must not apply to
      * others that begin inside it.
      */
-    public static Mark clearMark() {
+    public static BranchScope.Binding clearMark() {
         return set(null);
     }
 
-    private static Mark set(@Nullable BranchScope scope) {
+    private static BranchScope.Binding set(@Nullable BranchScope scope) {
         BranchScope previous = REQUESTED_IN.get();
         put(scope);
         return () -> put(previous);
@@ -52,12 +52,5 @@ public final class RequiresNew {
      */
     public static boolean isIncomingCall(@Nullable BranchScope scope) {
         return scope != null && scope.branches().ownBranch().isPresent();
-    }
-
-    /** Restores the previous mark when closed. Close it on the thread that created it. */
-    @FunctionalInterface
-    public interface Mark extends AutoCloseable {
-        @Override
-        void close();
     }
 }

@@ -105,13 +105,13 @@ final class SynchronizationClassifier {
             }
             return false;
         }
-        if (overrides(TransactionSynchronization.class, type, "suspend")
-                || overrides(TransactionSynchronization.class, type, "resume")) {
+        if (overrides(type, "suspend") || overrides(type, "resume")) {
             return false;
         }
-        return overrides(TransactionSynchronization.class, type, AFTER_COMMIT)
-                || (overrides(TransactionSynchronization.class, type, AFTER_COMPLETION, int.class)
-                        && readsStatus(declaringClass(type)));
+        return overrides(type, AFTER_COMMIT)
+                || (overrides(type, AFTER_COMPLETION, int.class)
+                        && readsStatus(ClassUtils.getMethod(type, AFTER_COMPLETION, int.class)
+                                .getDeclaringClass()));
     }
 
     /** Matches the method by name only, because each kind of resource has its own holder type in the signature. */
@@ -127,8 +127,8 @@ final class SynchronizationClassifier {
         return false;
     }
 
-    private static boolean overrides(Class<?> base, Class<?> type, String method, Class<?>... parameters) {
-        for (Class<?> owner = type; owner != null && owner != base; owner = owner.getSuperclass()) {
+    private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
+        for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
             if (declares(owner, method, parameters)) {
                 return true;
             }
@@ -141,14 +141,6 @@ final class SynchronizationClassifier {
             return !owner.getDeclaredMethod(method, parameters).isBridge();
         } catch (NoSuchMethodException none) {
             return false;
-        }
-    }
-
-    private static Class<?> declaringClass(Class<?> type) {
-        try {
-            return type.getMethod(AFTER_COMPLETION, int.class).getDeclaringClass();
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException(type + " is not a TransactionSynchronization", e);
         }
     }
 

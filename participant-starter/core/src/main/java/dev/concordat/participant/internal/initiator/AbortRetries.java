@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -61,11 +62,7 @@ final class AbortRetries {
         }
         queue.add(new Abort(transaction, reason, branches, System.nanoTime() + limit.toNanos()));
         if (sender == null) {
-            // Without inherited thread locals: the caller may be inside another global transaction.
-            Thread thread = new Thread(null, this::run, "concordat-abort-retries", 0, false);
-            thread.setDaemon(true);
-            thread.start();
-            sender = thread;
+            sender = DaemonThreads.start("concordat-abort-retries", this::run);
         }
         return true;
     }

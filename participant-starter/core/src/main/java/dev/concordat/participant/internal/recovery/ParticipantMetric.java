@@ -1,8 +1,13 @@
 package dev.concordat.participant.internal.recovery;
 
 import io.micrometer.common.docs.KeyName;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,108 +17,88 @@ import org.jspecify.annotations.Nullable;
 public enum ParticipantMetric implements MeterDocumentation {
     SLOTS_USED(
             "concordat.prepared.slots.used",
+            Meter.Type.GAUGE,
             "Prepared transactions on the database server, in all its databases and from all applications",
             null),
     SLOTS_MAX(
             "concordat.prepared.slots.max",
+            Meter.Type.GAUGE,
             "Maximum number of prepared transactions on the database server (max_prepared_transactions)",
             null),
     OLDEST_PREPARED(
             "concordat.prepared.oldest.age",
+            Meter.Type.GAUGE,
             "Age of the oldest prepared branch in this service's database; 0 if there is none",
             "seconds"),
     PURGE_OLDEST(
             "concordat.purge.oldest.age",
+            Meter.Type.GAUGE,
             "Age of this service's oldest row that the purge has read; 0 if there is none, NaN if the table is not purged",
-            "seconds") {
-        @Override
-        public KeyName[] getKeyNames() {
-            return new KeyName[] {() -> "table"};
-        }
-    },
+            "seconds",
+            "table"),
     PURGE_OVERDUE(
             "concordat.purge.overdue",
+            Meter.Type.GAUGE,
             "Rows of this service that the purge has found more than a day past their retention",
-            null) {
-        @Override
-        public KeyName[] getKeyNames() {
-            return new KeyName[] {() -> "table"};
-        }
-    },
-    TCC_OPEN("concordat.tcc.open", "TCC branches of this service that are neither confirmed nor cancelled", null),
-    TCC_FAILING("concordat.tcc.failing", "Open TCC branches of this service whose confirm or cancel has failed", null),
-    TCC_FAILURES("concordat.tcc.handler.failures", "Failed attempts to confirm or cancel a TCC branch", null) {
-        @Override
-        public Meter.Type getType() {
-            return Meter.Type.COUNTER;
-        }
-
-        @Override
-        public KeyName[] getKeyNames() {
-            return new KeyName[] {() -> "name", () -> "handler", () -> "exception"};
-        }
-    },
+            null,
+            "table"),
+    TCC_OPEN(
+            "concordat.tcc.open",
+            Meter.Type.GAUGE,
+            "TCC branches of this service that are neither confirmed nor cancelled",
+            null),
+    TCC_FAILING(
+            "concordat.tcc.failing",
+            Meter.Type.GAUGE,
+            "Open TCC branches of this service whose confirm or cancel has failed",
+            null),
+    TCC_FAILURES(
+            "concordat.tcc.handler.failures",
+            Meter.Type.COUNTER,
+            "Failed attempts to confirm or cancel a TCC branch",
+            null,
+            "name",
+            "handler",
+            "exception"),
     ONE_PHASE_COMMITS(
             "concordat.commits.one.phase",
+            Meter.Type.COUNTER,
             "One-phase commits, which no coordinator counts, by outcome: committed, aborted or unknown",
-            null) {
-        @Override
-        public Meter.Type getType() {
-            return Meter.Type.COUNTER;
-        }
-
-        @Override
-        public KeyName[] getKeyNames() {
-            return new KeyName[] {() -> "outcome"};
-        }
-    },
-    SNAPSHOTS_OPEN("concordat.snapshots.open", "Cuts whose snapshots this instance holds open", null),
+            null,
+            "outcome"),
+    SNAPSHOTS_OPEN("concordat.snapshots.open", Meter.Type.GAUGE, "Cuts whose snapshots this instance holds open", null),
     SNAPSHOT_READS(
             "concordat.snapshot.reads",
+            Meter.Type.COUNTER,
             "Consistent reads that began in this service, by outcome: success, unavailable or failed",
-            null) {
-        @Override
-        public Meter.Type getType() {
-            return Meter.Type.COUNTER;
-        }
-
-        @Override
-        public KeyName[] getKeyNames() {
-            return new KeyName[] {() -> "outcome"};
-        }
-    },
+            null,
+            "outcome"),
     CONTEXTLESS_WORK(
             "concordat.contextless.work",
+            Meter.Type.COUNTER,
             "Writes and calls of tasks without a transaction context: rejected in strict mode, and otherwise counted while a global transaction is open",
-            null) {
-        @Override
-        public Meter.Type getType() {
-            return Meter.Type.COUNTER;
-        }
-    },
+            null),
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",
+            Meter.Type.COUNTER,
             "Committed transactions whose method returned before this participant had confirmed the commit",
-            null) {
-        @Override
-        public Meter.Type getType() {
-            return Meter.Type.COUNTER;
-        }
-
-        @Override
-        public KeyName[] getKeyNames() {
-            return new KeyName[] {() -> "participant"};
-        }
-    };
+            null,
+            "participant");
 
     private final String meterName;
+    private final Meter.Type type;
     private final String description;
     private final @Nullable String unit;
 
-    ParticipantMetric(String meterName, String description, @Nullable String unit) {
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final List<String> tags;
+
+    ParticipantMetric(String meterName, Meter.Type type, String description, @Nullable String unit, String... tags) {
         this.meterName = meterName;
         this.description = description;
         this.unit = unit;
+        this.type = type;
+        this.tags = List.of(tags);
     }
 
     @Override
@@ -123,7 +108,12 @@ public enum ParticipantMetric implements MeterDocumentation {
 
     @Override
     public Meter.Type getType() {
-        return Meter.Type.GAUGE;
+        return type;
+    }
+
+    @Override
+    public KeyName[] getKeyNames() {
+        return tags.stream().<KeyName>map(tag -> () -> tag).toArray(KeyName[]::new);
     }
 
     @Override
@@ -133,5 +123,20 @@ public enum ParticipantMetric implements MeterDocumentation {
 
     public String description() {
         return description;
+    }
+
+    public void gauge(MeterRegistry registry, Supplier<Number> value, String... keysAndValues) {
+        Gauge.builder(meterName, value)
+                .description(description)
+                .baseUnit(unit)
+                .tags(keysAndValues)
+                .register(registry);
+    }
+
+    public Counter counter(MeterRegistry registry, String... keysAndValues) {
+        return Counter.builder(meterName)
+                .description(description)
+                .tags(keysAndValues)
+                .register(registry);
     }
 }

@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -54,15 +53,7 @@ public final class PhaseTwo implements AutoCloseable {
 
     /** Creates the pool of one lane, so that an unreachable database blocks only that lane's threads. */
     private ThreadPoolExecutor createPool(String lane) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                threadsPerLane,
-                threadsPerLane,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                threadFactory);
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return DaemonThreads.pool(threadsPerLane, MAX_WAITING, threadFactory);
     }
 
     /** Executes the order and returns a result per branch, except for votes that could not be determined. */

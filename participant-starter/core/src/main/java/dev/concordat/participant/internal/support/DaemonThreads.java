@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.support;
 
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -30,5 +33,13 @@ public final class DaemonThreads {
         Thread thread = named(name).newThread(task);
         thread.start();
         return thread;
+    }
+
+    /** Creates a pool of up to {@code size} threads, which end after a minute without work. */
+    public static ThreadPoolExecutor pool(int size, int queueCapacity, ThreadFactory threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queueCapacity), threads);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,15 +38,9 @@ final class RunningHandlers implements AutoCloseable {
         this.laneSize = laneSize;
         this.nanoClock = nanoClock;
         this.blocked = new ExpiringCache<>(MAX_RETRIED, Duration.ofHours(1), nanoClock);
-        this.retries = new ThreadPoolExecutor(
-                RETRY_THREADS,
-                RETRY_THREADS,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.numbered("concordat-tcc-retry-"),
-                new ThreadPoolExecutor.DiscardPolicy());
-        retries.allowCoreThreadTimeOut(true);
+        this.retries =
+                DaemonThreads.pool(RETRY_THREADS, Integer.MAX_VALUE, DaemonThreads.numbered("concordat-tcc-retry-"));
+        retries.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Returns the lane for new orders, which changes before stalled handlers can fill one. */

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.tcc;
 
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.TccCalls;
@@ -86,7 +87,7 @@ final class TccDatabase {
 
     private <T extends @Nullable Object, E extends Throwable> T run(
             PlatformTransactionManager transactionManager, TransactionDefinition definition, Work<T, E> work) throws E {
-        ExemptWrites.Exemption exemption = ExemptWrites.begin();
+        BranchScope.Binding exemption = ExemptWrites.begin();
         try {
             store();
             return complete(

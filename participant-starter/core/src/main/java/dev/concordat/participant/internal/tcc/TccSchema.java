@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
@@ -32,7 +33,7 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
      * @throws org.springframework.dao.DataAccessException if the database is unreachable
      */
     Optional<TccStore> open(DataSource dataSource) {
-        ExemptWrites.Exemption exemption = ExemptWrites.begin();
+        BranchScope.Binding exemption = ExemptWrites.begin();
         try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             Dialect dialect = new Dialects().ofProduct(connection).orElse(null);
             if (dialect == null) {

@@ -127,12 +127,12 @@ class LocalTransactionsTest {
     @Test
     void requiresNewIsIndependentOfTheCurrentScope() {
         try (BranchScope.Binding bound = scope.bind();
-                RequiresNew.Mark requests = RequiresNew.mark()) {
+                BranchScope.Binding requests = RequiresNew.mark()) {
             Local local = begin(manager);
             assertThat(innermost().isIndependent()).isTrue();
             end(manager, local);
 
-            try (RequiresNew.Mark none = RequiresNew.clearMark()) {
+            try (BranchScope.Binding none = RequiresNew.clearMark()) {
                 Local other = begin(manager);
                 assertThat(innermost().isIndependent()).isFalse();
                 end(manager, other);
@@ -142,7 +142,7 @@ class LocalTransactionsTest {
 
     @Test
     void requiresNewDeclaredBeforeTheScopeBeginsBelongsToIt() {
-        try (RequiresNew.Mark requests = RequiresNew.mark();
+        try (BranchScope.Binding requests = RequiresNew.mark();
                 BranchScope.Binding bound = scope.bind()) {
             Local local = begin(manager);
             assertThat(innermost().isIndependent()).isFalse();
@@ -153,7 +153,7 @@ class LocalTransactionsTest {
     @Test
     void requiresNewInACallIsIndependentOnlyIfNested() {
         try (BranchScope.Binding bound = scopeOfCall().bind();
-                RequiresNew.Mark requests = RequiresNew.mark()) {
+                BranchScope.Binding requests = RequiresNew.mark()) {
             Local entry = begin(manager);
             assertThat(innermost().isIndependent()).isFalse();
             Local inner = begin(manager);
@@ -169,7 +169,7 @@ class LocalTransactionsTest {
             try (BranchScope.Binding bound = each.bind()) {
                 Local rollingBack = begin(manager);
                 manager.beforeRollback(rollingBack);
-                try (RequiresNew.Mark requests = RequiresNew.mark()) {
+                try (BranchScope.Binding requests = RequiresNew.mark()) {
                     Local callback = begin(manager);
                     assertThat(innermost().isIndependent()).isTrue();
                     end(manager, callback);
@@ -184,7 +184,7 @@ class LocalTransactionsTest {
         try (BranchScope.Binding bound = scope.bind()) {
             Local committing = begin(manager);
             manager.beforeCommit(committing);
-            try (RequiresNew.Mark requests = RequiresNew.mark()) {
+            try (BranchScope.Binding requests = RequiresNew.mark()) {
                 Local callback = begin(manager);
                 assertThat(innermost().isIndependent()).isFalse();
                 end(manager, callback);

@@ -10,7 +10,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 public abstract class TemplatePostProcessor<T> implements BeanPostProcessor, SmartInitializingSingleton {
 
     private final Class<T> type;
-    private final ListableBeanFactory beans;
+    protected final ListableBeanFactory beans;
 
     /** Creates a post-processor for the beans of a type. */
     protected TemplatePostProcessor(Class<T> type, ListableBeanFactory beans) {

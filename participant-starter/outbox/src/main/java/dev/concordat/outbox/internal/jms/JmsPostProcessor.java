@@ -9,12 +9,9 @@ import org.springframework.jms.core.JmsTemplate;
 /** Adds the outbox to every {@code JmsTemplate} bean. */
 public final class JmsPostProcessor extends TemplatePostProcessor<JmsTemplate> {
 
-    private final ListableBeanFactory beans;
-
     /** Creates a post-processor. */
     public JmsPostProcessor(ListableBeanFactory beans) {
         super(JmsTemplate.class, beans);
-        this.beans = beans;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.jms;
 
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.support.Proxies;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -175,14 +176,11 @@ final class StoringConnections {
         return (Number) Objects.requireNonNull(settings.get(name));
     }
 
-    @SuppressWarnings("ReferenceEquality")
     static <T> T implement(Class<T> type, CallHandler handler) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
-                    case "equals" -> self == arguments[0];
-                    case "hashCode" -> System.identityHashCode(self);
-                    case "toString" -> "outbox " + type.getSimpleName();
-                    default -> handler.call(method.getName(), arguments == null ? new Object[0] : arguments);
-                }));
+        return Proxies.of(type, (self, method, arguments) -> switch (method.getName()) {
+            case "hashCode" -> System.identityHashCode(self);
+            case "toString" -> "outbox " + type.getSimpleName();
+            default -> handler.call(method.getName(), arguments == null ? new Object[0] : arguments);
+        });
     }
 }

@@ -13,12 +13,9 @@ import org.springframework.beans.factory.ListableBeanFactory;
 /** Adds the outbox to every {@code RabbitTemplate} bean. */
 public final class RabbitPostProcessor extends TemplatePostProcessor<RabbitTemplate> {
 
-    private final ListableBeanFactory beans;
-
     /** Creates a post-processor. */
     public RabbitPostProcessor(ListableBeanFactory beans) {
         super(RabbitTemplate.class, beans);
-        this.beans = beans;
     }
 
     @Override

@@ -2,8 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import dev.concordat.participant.internal.support.Proxies;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -184,20 +183,15 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public DatabaseMetaData getMetaData() throws SQLException {
         DatabaseMetaData metadata = super.getMetaData();
-        return (DatabaseMetaData) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("getConnection")) {
-                        return this;
-                    }
-                    if (method.getReturnType() == ResultSet.class) {
-                        beforeImplicitBegin();
-                    }
-                    try {
-                        return method.invoke(metadata, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
-                });
+        return Proxies.of(DatabaseMetaData.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("getConnection")) {
+                return this;
+            }
+            if (method.getReturnType() == ResultSet.class) {
+                beforeImplicitBegin();
+            }
+            return Proxies.forward(metadata, method, arguments);
+        });
     }
 
     @Override

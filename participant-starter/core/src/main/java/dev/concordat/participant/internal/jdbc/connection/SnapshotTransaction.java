@@ -6,9 +6,9 @@ import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,9 +188,7 @@ final class SnapshotTransaction {
         if (wasImplicit && !ended) {
             Connection connection = guard.connection();
             BorrowedConnection.cleanUp(connection, () -> {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("commit");
-                }
+                Sql.execute(connection, "commit");
             });
         }
     }
@@ -209,9 +207,7 @@ final class SnapshotTransaction {
             if ((restart || guard.driver().state() == DriverView.State.OPEN)
                     && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql) {
                 if (restart) {
-                    try (Statement statement = guard.connection().createStatement()) {
-                        statement.execute("rollback");
-                    }
+                    Sql.execute(guard.connection(), "rollback");
                     sql.importSnapshot(guard.connection(), lookup.handle(scope, guard.connection()));
                 }
                 sql.endTransaction(guard.connection(), commit, checkAll)

@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.Diagnosis;
@@ -22,7 +23,6 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -132,9 +132,7 @@ final class BranchTrial implements OpenBranch.VoteContext {
         try {
             BorrowedConnection.cleanUp(connection, () -> {
                 branch.begin(connection);
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("select 1");
-                }
+                Sql.execute(connection, "select 1");
                 branch.prepare(connection, gid, this);
             });
         } finally {

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Comparator;
@@ -26,16 +25,9 @@ public final class PreparedMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge(registry, ParticipantMetric.SLOTS_USED, PreparedMeters::used);
-        gauge(registry, ParticipantMetric.SLOTS_MAX, DatabaseStatus::slots);
-        gauge(registry, ParticipantMetric.OLDEST_PREPARED, DatabaseStatus::oldestSeconds);
-    }
-
-    private void gauge(MeterRegistry registry, ParticipantMetric metric, ToDoubleFunction<DatabaseStatus> value) {
-        Gauge.builder(metric.getName(), () -> valueOfFullestDatabase(value))
-                .description(metric.description())
-                .baseUnit(metric.getBaseUnit())
-                .register(registry);
+        ParticipantMetric.SLOTS_USED.gauge(registry, () -> valueOfFullestDatabase(PreparedMeters::used));
+        ParticipantMetric.SLOTS_MAX.gauge(registry, () -> valueOfFullestDatabase(DatabaseStatus::slots));
+        ParticipantMetric.OLDEST_PREPARED.gauge(registry, () -> valueOfFullestDatabase(DatabaseStatus::oldestSeconds));
     }
 
     private static int used(DatabaseStatus databaseStatus) {

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -188,8 +187,8 @@ public final class BorrowedConnection implements AutoCloseable {
 
     /** Runs the work between the statement that changes the session and the one that undoes the change. */
     public static <T> T withSetting(Connection connection, String set, String reset, Work<T> work) throws SQLException {
-        execute(connection, set);
-        return thenCleanUp(connection, work, () -> execute(connection, reset));
+        Sql.execute(connection, set);
+        return thenCleanUp(connection, work, () -> Sql.execute(connection, reset));
     }
 
     /** Runs the work and then, in any case, the cleanup. If only the cleanup fails, discards the connection silently. */
@@ -250,12 +249,6 @@ public final class BorrowedConnection implements AutoCloseable {
         // After an abort alone, a connection to several hosts would reconnect.
         try (physical) {
             physical.abort(Runnable::run);
-        }
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
         }
     }
 

@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -88,10 +88,7 @@ final class MySqlDatabase {
         return Objects.requireNonNull(
                 jdbc.execute((ConnectionCallback<List<T>>) connection -> BorrowedConnection.withSetting(
                         connection, "set transaction isolation level read uncommitted", "rollback", () -> {
-                            try (Statement statement = connection.createStatement();
-                                    ResultSet row = statement.executeQuery(sql)) {
-                                return new RowMapperResultSetExtractor<>(mapper).extractData(row);
-                            }
+                            return Sql.query(connection, sql, new RowMapperResultSetExtractor<>(mapper));
                         })));
     }
 
@@ -118,10 +115,7 @@ final class MySqlDatabase {
     }
 
     static boolean isReplica(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select " + IS_REPLICA)) {
-            return row.next() && row.getBoolean(1);
-        }
+        return Sql.query(connection, "select " + IS_REPLICA, row -> row.next() && row.getBoolean(1));
     }
 
     /** Sends a statement that is not DML. */

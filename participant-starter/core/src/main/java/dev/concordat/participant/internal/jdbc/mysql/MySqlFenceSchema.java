@@ -2,13 +2,13 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import org.springframework.core.io.ClassPathResource;
 
 /** Creates the fence table and the database's id. Each statement is idempotent, so instances need no lock. */
@@ -47,18 +47,16 @@ final class MySqlFenceSchema {
 
     /** Avoids a failing query before the first start, which the MariaDB driver would log as a warning. */
     static boolean isListed(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(
-                        "select 1 from information_schema.tables where table_schema = database() and table_name = '"
-                                + MySqlDatabase.IDENTITY + "'")) {
-            return row.next();
-        }
+        return Sql.query(
+                connection,
+                "select 1 from information_schema.tables where table_schema = database() and table_name = '"
+                        + MySqlDatabase.IDENTITY + "'",
+                ResultSet::next);
     }
 
     private static boolean isPresent(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(PRESENT)) {
-            return row.next();
+        try {
+            return Sql.query(connection, PRESENT, ResultSet::next);
         } catch (SQLException e) {
             if (MySqlErrors.isTableUnavailable(e)) {
                 return false;
@@ -68,13 +66,12 @@ final class MySqlFenceSchema {
     }
 
     private static MissingFenceException missing(Connection connection, SQLException cause) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select current_user(), coalesce(database(), '')")) {
+        return Sql.query(connection, "select current_user(), coalesce(database(), '')", row -> {
             row.next();
             String remedy = "use " + MySqlDatabase.quoted(row.getString(2)) + ";\n" + sql().strip() + "\n"
                     + grants(row.getString(1));
             return new MissingFenceException(row.getString(1), remedy, cause);
-        }
+        });
     }
 
     /** Returns the grants that the user, as {@code current_user()} names it, needs on the two tables. */

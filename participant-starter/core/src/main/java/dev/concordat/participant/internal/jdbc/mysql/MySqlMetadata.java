@@ -2,13 +2,12 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.mysql.Sessions.Login;
 import dev.concordat.protocol.internal.XaNames;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -90,12 +89,11 @@ final class MySqlMetadata {
     }
 
     private static Login login(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(LOGIN)) {
+        return Sql.query(connection, LOGIN, row -> {
             row.next();
             long server = Long.parseUnsignedLong(XaNames.hash(row.getString(1)), 16);
             return new Login(server, row.getString(2), row.getString(3), row.getBoolean(4));
-        }
+        });
     }
 
     /** {@code opensTransaction} is true if the query opens a transaction, which would prevent XA START. */
@@ -113,9 +111,11 @@ final class MySqlMetadata {
     }
 
     private static Optional<String> storedId(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select id from " + MySqlDatabase.IDENTITY)) {
-            return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
+        try {
+            return Sql.query(
+                    connection,
+                    "select id from " + MySqlDatabase.IDENTITY,
+                    row -> row.next() ? Optional.of(row.getString(1)) : Optional.empty());
         } catch (SQLException e) {
             if (MySqlErrors.isTableUnavailable(e)) {
                 return Optional.empty();

@@ -40,18 +40,19 @@ final class MySqlReadOnlySession implements ReadOnlySession {
                             .matches()
                     ? "tx_read_only"
                     : "transaction_read_only";
-            send(connection, "set @concordat_read_only = @@session." + variable + ", session " + variable + " = 1");
+            MySqlDatabase.execute(
+                    connection, "set @concordat_read_only = @@session." + variable + ", session " + variable + " = 1");
             reset = "set session " + variable + " = @concordat_read_only";
             enabled = true;
         } else if (ScopePolicy.isStrictScope()) {
             // The server does not report that a stored function has switched the mode off.
-            send(connection, ON);
+            MySqlDatabase.execute(connection, ON);
         }
     }
 
     @Override
     public void enableForTransaction() throws SQLException {
-        send(connection, "start transaction read only");
+        MySqlDatabase.execute(connection, "start transaction read only");
     }
 
     @Override
@@ -63,7 +64,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
     public void disable() throws SQLException {
         if (enabled) {
             enabled = false;
-            send(connection, reset);
+            MySqlDatabase.execute(connection, reset);
         }
     }
 
@@ -72,7 +73,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
         Connection previous = enabled ? driver.physical() : null;
         enabled = false;
         if (previous != null) {
-            BorrowedConnection.cleanUp(previous, () -> send(previous, reset));
+            BorrowedConnection.cleanUp(previous, () -> MySqlDatabase.execute(previous, reset));
         }
     }
 
@@ -80,11 +81,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
     public void onDriverModeChanged() throws SQLException {
         if (enabled) {
             reset = OFF;
-            send(connection, ON);
+            MySqlDatabase.execute(connection, ON);
         }
-    }
-
-    private static void send(Connection connection, String sql) throws SQLException {
-        MySqlDatabase.execute(connection, sql);
     }
 }

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.jdbc.pool;
 
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Properties;
@@ -93,9 +93,7 @@ public record Login(@Nullable String user, Connector connector) {
         return then(connection -> {
             for (String sql : statements) {
                 if (StringUtils.hasText(sql)) {
-                    try (Statement statement = connection.createStatement()) {
-                        statement.execute(sql);
-                    }
+                    Sql.execute(connection, sql);
                 }
             }
         });

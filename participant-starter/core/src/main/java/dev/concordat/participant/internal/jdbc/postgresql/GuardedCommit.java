@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * Commits a transaction in one round trip if the server confirms that it has only read. If a transaction id was
@@ -27,8 +27,8 @@ final class GuardedCommit {
 
     /** Returns true if the transaction was committed. Otherwise it has written, and remains open and unchanged. */
     static boolean commit(Connection connection, DriverView driver) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(SQL);
+        try {
+            Sql.execute(connection, SQL);
             return true;
         } catch (SQLException e) {
             if (!INVALID_TEXT.equals(e.getSQLState())) {
@@ -37,9 +37,7 @@ final class GuardedCommit {
         }
         // A driver that sets its own savepoints has already rolled back to one.
         if (driver.state() == DriverView.State.FAILED) {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(RESTORE_SAVEPOINT);
-            }
+            Sql.execute(connection, RESTORE_SAVEPOINT);
         }
         return false;
     }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -46,10 +47,10 @@ final class PostgresDriver implements DriverView {
 
     @Override
     public boolean hasWritten(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select pg_catalog.pg_current_xact_id_if_assigned()")) {
-            return row.next() && row.getString(1) != null;
-        }
+        return Sql.query(
+                connection,
+                "select pg_catalog.pg_current_xact_id_if_assigned()",
+                row -> row.next() && row.getString(1) != null);
     }
 
     /** Returns a value that identifies the session's open transaction; null if the session cannot be queried. */

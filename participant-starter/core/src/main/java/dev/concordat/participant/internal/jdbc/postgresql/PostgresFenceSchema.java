@@ -3,12 +3,12 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
@@ -152,9 +152,6 @@ final class PostgresFenceSchema {
     }
 
     private static String queryString(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.next() && row.getString(1) != null ? row.getString(1) : "";
-        }
+        return Sql.query(connection, query, row -> row.next() && row.getString(1) != null ? row.getString(1) : "");
     }
 }

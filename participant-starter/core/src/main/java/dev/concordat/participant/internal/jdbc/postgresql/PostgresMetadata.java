@@ -3,10 +3,9 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -87,17 +86,12 @@ final class PostgresMetadata {
 
     /** Checks the privilege first, because a failed query would abort the open transaction. */
     private static ConnectionMetadata loadInTransaction(Connection connection) throws SQLException {
-        boolean allowed;
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(PRIVILEGE_QUERY)) {
-            allowed = row.next() && row.getBoolean(1);
-        }
+        boolean allowed = Sql.query(connection, PRIVILEGE_QUERY, row -> row.next() && row.getBoolean(1));
         return query(connection, allowed ? SYSTEM_IDENTIFIER : STARTED_AT);
     }
 
     private static ConnectionMetadata query(Connection connection, String server) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select " + server + QUERY_TAIL)) {
+        return Sql.query(connection, "select " + server + QUERY_TAIL, row -> {
             if (!row.next()) {
                 throw new SQLException("the server did not return the identity of the database");
             }
@@ -112,7 +106,7 @@ final class PostgresMetadata {
                     row.getBoolean("standby"),
                     backend,
                     PRESENT && Driver.hasDifferentBackendPid(connection, backend));
-        }
+        });
     }
 
     /** A separate class, so that the driver's classes are loaded only if they are present. */

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -33,13 +34,13 @@ final class PostgresReadOnlySession implements ReadOnlySession {
         if (alreadyOn || (enabled && !reported)) {
             return;
         }
-        execute("set " + SETTING + " = on");
+        Sql.execute(connection, "set " + SETTING + " = on");
         enabled = true;
     }
 
     @Override
     public void enableForTransaction() throws SQLException {
-        execute("set transaction read only");
+        Sql.execute(connection, "set transaction read only");
     }
 
     @Override
@@ -57,7 +58,7 @@ final class PostgresReadOnlySession implements ReadOnlySession {
     public void disable() throws SQLException {
         if (enabled) {
             enabled = false;
-            execute("set " + SETTING + " = off");
+            Sql.execute(connection, "set " + SETTING + " = off");
         }
     }
 
@@ -72,12 +73,6 @@ final class PostgresReadOnlySession implements ReadOnlySession {
                         () -> BorrowedConnection.inAutoCommit(
                                 previous, () -> statement.execute("set " + SETTING + " = off")));
             }
-        }
-    }
-
-    private void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
         }
     }
 }

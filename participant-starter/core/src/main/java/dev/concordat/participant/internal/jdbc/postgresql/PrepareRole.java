@@ -1,10 +1,9 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -115,12 +114,11 @@ final class PrepareRole {
     }
 
     private static SessionRoles read(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(ROLES_QUERY)) {
+        return Sql.query(connection, ROLES_QUERY, row -> {
             row.next();
             String login = connection.getMetaData().getUserName();
             return new SessionRoles(login, row.getString(1), row.getString(2), row.getBoolean(3));
-        }
+        });
     }
 
     static String quoted(String role) {

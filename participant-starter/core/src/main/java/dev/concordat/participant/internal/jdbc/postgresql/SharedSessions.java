@@ -1,9 +1,8 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
 import org.postgresql.PGConnection;
 
@@ -36,12 +35,11 @@ final class SharedSessions {
     }
 
     private static int backendPid(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(PID_QUERY)) {
+        return Sql.query(connection, PID_QUERY, row -> {
             if (!row.next()) {
                 throw new SQLException("the server did not return its process id");
             }
             return row.getInt(1);
-        }
+        });
     }
 }

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.purge;
 
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
@@ -15,28 +14,21 @@ public record PurgeMeters(Supplier<List<PurgeSource>> sources) implements MeterB
     @Override
     public void bindTo(MeterRegistry registry) {
         for (String table : List.of("concordat_fence", "concordat_tcc", "concordat_idempotency")) {
-            gauge(
-                    registry,
-                    ParticipantMetric.PURGE_OLDEST,
-                    table,
-                    backlog -> backlog.oldest().toMillis() / 1000.0);
-            gauge(registry, ParticipantMetric.PURGE_OVERDUE, table, backlog -> (double) backlog.overdue());
+            ParticipantMetric.PURGE_OLDEST.gauge(
+                    registry, () -> largest(table, backlog -> backlog.oldest().toMillis() / 1000.0), "table", table);
+            ParticipantMetric.PURGE_OVERDUE.gauge(
+                    registry, () -> largest(table, backlog -> (double) backlog.overdue()), "table", table);
         }
     }
 
-    private void gauge(
-            MeterRegistry registry, ParticipantMetric metric, String table, ToDoubleFunction<Purge.Backlog> value) {
-        Gauge.builder(metric.getName(), () -> sources.get().stream()
-                        .flatMap(source -> source.purges().stream())
-                        .filter(purge -> purge.name().equals(table))
-                        .map(purge -> purge.backlog())
-                        .filter(Objects::nonNull)
-                        .mapToDouble(value)
-                        .max()
-                        .orElse(Double.NaN))
-                .tag("table", table)
-                .description(metric.description())
-                .baseUnit(metric.getBaseUnit())
-                .register(registry);
+    private double largest(String table, ToDoubleFunction<Purge.Backlog> value) {
+        return sources.get().stream()
+                .flatMap(source -> source.purges().stream())
+                .filter(purge -> purge.name().equals(table))
+                .map(purge -> purge.backlog())
+                .filter(Objects::nonNull)
+                .mapToDouble(value)
+                .max()
+                .orElse(Double.NaN);
     }
 }

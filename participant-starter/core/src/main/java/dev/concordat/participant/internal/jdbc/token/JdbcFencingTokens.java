@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.token;
 
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
@@ -36,7 +37,7 @@ public final class JdbcFencingTokens implements FencingTokens {
     public JdbcFencingTokens(DataSource dataSource, boolean mayCreate, StrictMode mode) {
         this.jdbc = new JdbcTemplate(dataSource);
         String remedy = "Run the script " + SCRIPT + " of concordat-db-migrations with your migrations.";
-        ExemptWrites.Exemption exemption = ExemptWrites.begin();
+        BranchScope.Binding exemption = ExemptWrites.begin();
         try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             FeatureTables tables = new FeatureTables(connection, null);
             if (!mayCreate && !mode.strict() && tables.find(TABLE).isEmpty()) {

@@ -1,0 +1,26 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.springframework.jdbc.core.ResultSetExtractor;
+
+/** Runs one statement without parameters. Unlike {@code JdbcTemplate}, it throws the driver's exceptions unchanged. */
+public final class Sql {
+
+    private Sql() {}
+
+    public static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    public static <T> T query(Connection connection, String sql, ResultSetExtractor<T> extractor) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            return extractor.extractData(rows);
+        }
+    }
+}
