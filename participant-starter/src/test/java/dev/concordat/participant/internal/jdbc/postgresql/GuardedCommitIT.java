@@ -21,7 +21,7 @@ class GuardedCommitIT {
     private final JdbcFixture fixture = new JdbcFixture(database).withTables();
 
     private static boolean end(Connection connection) throws SQLException {
-        return GuardedCommit.commit(connection, new PostgresDriver(connection, new PostgresRules()));
+        return ReadOnlyCommit.commit(connection, new PostgresDriver(connection, new PostgresRules()));
     }
 
     @Test

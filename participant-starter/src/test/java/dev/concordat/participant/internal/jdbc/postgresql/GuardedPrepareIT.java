@@ -71,7 +71,7 @@ class GuardedPrepareIT {
     private static void prepare(Connection connection, Gid gid) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(
-                    GuardedPrepare.sql(gid, GuardedPrepare.setLockTimeout(LOCK_TIMEOUT.toMillis() + "ms"), FENCE, ""));
+                    PrepareBatch.sql(gid, PrepareBatch.setLockTimeout(LOCK_TIMEOUT.toMillis() + "ms"), FENCE, ""));
         }
     }
 

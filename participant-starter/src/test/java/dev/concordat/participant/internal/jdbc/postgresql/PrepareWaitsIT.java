@@ -46,8 +46,7 @@ class PrepareWaitsIT {
                     SQLException.class,
                     () -> JdbcFixture.execute(
                             waiting,
-                            GuardedPrepare.sql(
-                                    gid, GuardedPrepare.setLockTimeout(SHORT.toMillis() + "ms"), fence, "")));
+                            PrepareBatch.sql(gid, PrepareBatch.setLockTimeout(SHORT.toMillis() + "ms"), fence, "")));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);
         }

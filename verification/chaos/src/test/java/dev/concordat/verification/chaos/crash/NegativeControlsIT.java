@@ -78,7 +78,7 @@ class NegativeControlsIT {
                         "a branch is prepared without a guard",
                         Setup.DEFAULT.withMutation("""
                         RULE nothing goes before PREPARE
-                        CLASS dev.concordat.participant.internal.jdbc.postgresql.GuardedPrepare
+                        CLASS dev.concordat.participant.internal.jdbc.postgresql.PrepareBatch
                         METHOD sql
                         AT ENTRY
                         IF true

@@ -171,7 +171,7 @@ final class PostgresBranch implements OpenBranch {
             }
         }
         if (likelyReadOnly && !mayNotify && !unwrapped && driver.state() == DriverView.State.OPEN) {
-            boolean committed = GuardedCommit.commit(connection, driver);
+            boolean committed = ReadOnlyCommit.commit(connection, driver);
             if (!committed) {
                 driver.rules().markAsWrites(queries);
             }
@@ -212,8 +212,8 @@ final class PostgresBranch implements OpenBranch {
 
     private String lockTimeoutSql() {
         return maySetLockTimeout || unwrapped
-                ? GuardedPrepare.setLockTimeoutIfUnset(defaultLockTimeout)
-                : GuardedPrepare.setLockTimeout(defaultLockTimeout);
+                ? PrepareBatch.setLockTimeoutIfUnset(defaultLockTimeout)
+                : PrepareBatch.setLockTimeout(defaultLockTimeout);
     }
 
     @Override

@@ -35,8 +35,7 @@ final class PostgresPrepare {
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
             context.prepare(
-                    gid,
-                    () -> execute(statement, GuardedPrepare.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
+                    gid, () -> execute(statement, PrepareBatch.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
             if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !context.isPrepared(gid)) {
                 throw PostgresRefusals.notReplicated(start.key());
             }
@@ -45,7 +44,7 @@ final class PostgresPrepare {
 
     /** Commits with the fence row, in one round trip. The batch has parameters, so the server parses it once per session. */
     void commitOnePhase(Connection connection, BranchKey fenceKey, String lockTimeoutSql) throws SQLException {
-        String sql = GuardedPrepare.guard(
+        String sql = PrepareBatch.preamble(
                         lockTimeoutSql, roleResetSql(), fence.get().parameterizedInsertWork()) + "; commit";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             FenceTable.bind(statement, start.owner(), fenceKey);

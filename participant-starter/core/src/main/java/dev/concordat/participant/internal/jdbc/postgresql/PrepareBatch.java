@@ -8,9 +8,9 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
  * error, and the branch would vote yes with nothing prepared. In the batch, the preceding statements fail instead, and
  * the server skips the rest. The fence row makes the branch's key unique, and its visibility proves the commit.
  */
-final class GuardedPrepare {
+final class PrepareBatch {
 
-    private GuardedPrepare() {}
+    private PrepareBatch() {}
 
     /**
      * Returns the batch, which takes one round trip. The lock timeout comes first, because a deferred constraint may
@@ -21,12 +21,12 @@ final class GuardedPrepare {
      * @param lockTimeoutSql the statement returned by {@link #setLockTimeout} or {@link #setLockTimeoutIfUnset}
      */
     static String sql(Gid gid, String lockTimeoutSql, FenceTable fence, String roleResetSql) {
-        return guard(lockTimeoutSql, roleResetSql, fence.insertWork(gid.owner(), gid.key())) + "; prepare transaction '"
-                + gid.format() + "'";
+        return preamble(lockTimeoutSql, roleResetSql, fence.insertWork(gid.owner(), gid.key()))
+                + "; prepare transaction '" + gid.format() + "'";
     }
 
     /** Returns the statements that precede PREPARE TRANSACTION, or the COMMIT of a one-phase commit. */
-    static String guard(String lockTimeoutSql, String roleResetSql, String fenceInsert) {
+    static String preamble(String lockTimeoutSql, String roleResetSql, String fenceInsert) {
         return lockTimeoutSql + "; set constraints all immediate; " + roleResetSql + fenceInsert;
     }
 

@@ -10,7 +10,7 @@ import java.sql.SQLException;
  * assigned, the batch fails before its COMMIT, and the transaction continues from a savepoint. The failure appears in
  * the server's log, so use this only for transactions that seem to be read-only.
  */
-final class GuardedCommit {
+final class ReadOnlyCommit {
 
     private static final String SAVEPOINT = "concordat_reader";
 
@@ -23,7 +23,7 @@ final class GuardedCommit {
             "rollback to savepoint " + SAVEPOINT + "; release savepoint " + SAVEPOINT;
     private static final String INVALID_TEXT = "22P02";
 
-    private GuardedCommit() {}
+    private ReadOnlyCommit() {}
 
     /** Returns true if the transaction was committed. Otherwise it has written, and remains open and unchanged. */
     static boolean commit(Connection connection, DriverView driver) throws SQLException {
