@@ -13,13 +13,7 @@ import org.springframework.stereotype.Component;
 
 /** Publishes the nodes' versions and feature levels at {@code /actuator/info}. */
 @Component
-final class FeatureLevelInfo implements InfoContributor {
-
-    private final Coordinator coordinator;
-
-    FeatureLevelInfo(Coordinator coordinator) {
-        this.coordinator = coordinator;
-    }
+record FeatureLevelInfo(Coordinator coordinator) implements InfoContributor {
 
     @Override
     public void contribute(Info.Builder builder) {

@@ -13,13 +13,7 @@ import org.springframework.stereotype.Component;
  * Records operators' cluster actions in the replicated log. An action is recorded before it runs, so none is missing.
  */
 @Component
-final class OperatorActionLog {
-
-    private final Coordinator coordinator;
-
-    OperatorActionLog(Coordinator coordinator) {
-        this.coordinator = coordinator;
-    }
+record OperatorActionLog(Coordinator coordinator) {
 
     /**
      * Records an action.

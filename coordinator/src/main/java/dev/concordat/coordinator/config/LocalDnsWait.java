@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Waits until the name on which a node listens resolves to an address of this machine. The DNS record of a new pod or
  * machine is often missing, or still has the previous address, for the first seconds.
  */
-final class LocalDnsWait {
+record LocalDnsWait(Predicate<String> isLocal, Sleeper sleeper) {
 
     /** Longer than the JVM caches an address, which is 30 s. */
     static final Duration TIMEOUT = Duration.ofSeconds(40);
@@ -23,14 +23,6 @@ final class LocalDnsWait {
     /** Pauses the calling thread. */
     interface Sleeper {
         void sleep(Duration time) throws InterruptedException;
-    }
-
-    private final Predicate<String> isLocal;
-    private final Sleeper sleeper;
-
-    LocalDnsWait(Predicate<String> isLocal, Sleeper sleeper) {
-        this.isLocal = isLocal;
-        this.sleeper = sleeper;
     }
 
     static LocalDnsWait system() {

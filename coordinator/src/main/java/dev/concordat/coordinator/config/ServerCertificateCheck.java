@@ -12,13 +12,8 @@ import org.springframework.stereotype.Component;
 /** Validates the API's certificate before the web server loads it, because the server's errors are less specific. */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE)
-final class ServerCertificateCheck implements WebServerFactoryCustomizer<ConfigurableWebServerFactory> {
-
-    private final ConfiguredSslBundles bundles;
-
-    ServerCertificateCheck(ConfiguredSslBundles bundles) {
-        this.bundles = bundles;
-    }
+record ServerCertificateCheck(ConfiguredSslBundles bundles)
+        implements WebServerFactoryCustomizer<ConfigurableWebServerFactory> {
 
     @Override
     public void customize(ConfigurableWebServerFactory factory) {

@@ -10,15 +10,9 @@ import org.springframework.stereotype.Component;
 
 /** Logs this node's identity and port once at startup. */
 @Component
-final class StartupLogger {
+record StartupLogger(NodeSettings settings) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(StartupLogger.class);
-
-    private final NodeSettings settings;
-
-    StartupLogger(NodeSettings settings) {
-        this.settings = settings;
-    }
 
     @EventListener
     void onWebServerStarted(WebServerInitializedEvent event) {

@@ -22,21 +22,12 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the history from PostgreSQL. Thread-safe. */
-final class PostgresHistoryReader implements HistoryReader {
+record PostgresHistoryReader(JdbcClient database, JdbcAggregateOperations aggregates, JsonMapper mapper)
+        implements HistoryReader {
 
     private static final Logger log = LoggerFactory.getLogger(PostgresHistoryReader.class);
 
     private static final String SELECT = "select view, recorded_at, owner from history_transaction where ";
-
-    private final JdbcClient database;
-    private final JdbcAggregateOperations aggregates;
-    private final JsonMapper mapper;
-
-    PostgresHistoryReader(JdbcClient database, JdbcAggregateOperations aggregates, JsonMapper mapper) {
-        this.database = database;
-        this.aggregates = aggregates;
-        this.mapper = mapper;
-    }
 
     @Override
     public @Nullable StoredTransaction find(TransactionId id) {

@@ -10,17 +10,7 @@ import org.springframework.stereotype.Component;
 
 /** Reports whether this node should receive requests. It is part of the readiness group only. */
 @Component("log")
-final class LogHealth implements HealthIndicator {
-
-    private final ReplicatedLog log;
-    private final NodeVitals vitals;
-    private final InstantSource clock;
-
-    LogHealth(ReplicatedLog log, NodeVitals vitals, InstantSource clock) {
-        this.log = log;
-        this.vitals = vitals;
-        this.clock = clock;
-    }
+record LogHealth(ReplicatedLog log, NodeVitals vitals, InstantSource clock) implements HealthIndicator {
 
     @Override
     public Health health() {

@@ -11,13 +11,7 @@ import org.springframework.stereotype.Component;
  * no other condition.
  */
 @Component("stuck")
-final class StuckHealth implements HealthIndicator {
-
-    private final NodeVitals vitals;
-
-    StuckHealth(NodeVitals vitals) {
-        this.vitals = vitals;
-    }
+record StuckHealth(NodeVitals vitals) implements HealthIndicator {
 
     @Override
     public Health health() {

@@ -13,13 +13,7 @@ import org.springframework.stereotype.Component;
 
 /** Converts requested branches, and checks callback URLs against the allowed URLs. */
 @Component
-final class BranchRequestConverter {
-
-    private final AllowedUrls allowed;
-
-    BranchRequestConverter(AllowedUrls allowed) {
-        this.allowed = allowed;
-    }
+record BranchRequestConverter(AllowedUrls allowed) {
 
     List<BranchSpec> convert(@Nullable List<BranchRequest> branches) {
         return branches == null

@@ -28,15 +28,9 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @Tag(name = "Locks")
-final class LockAliasController {
+record LockAliasController(LockController locks) {
 
     private static final String SEGMENTS = "/v1/locks/{name}/{*rest}";
-
-    private final LockController locks;
-
-    LockAliasController(LockController locks) {
-        this.locks = locks;
-    }
 
     @PutMapping("/v1/lock")
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT})

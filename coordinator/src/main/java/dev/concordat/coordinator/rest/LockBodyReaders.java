@@ -21,13 +21,7 @@ import org.springframework.stereotype.Component;
 
 /** Reads the bodies of requests for locks. */
 @Component
-final class LockBodyReaders implements BodyReaders {
-
-    private final LockService locks;
-
-    LockBodyReaders(LockService locks) {
-        this.locks = locks;
-    }
+record LockBodyReaders(LockService locks) implements BodyReaders {
 
     @Override
     public Map<Class<?>, Function<JsonFields, ?>> all() {

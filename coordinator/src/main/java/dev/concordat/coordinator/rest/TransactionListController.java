@@ -26,15 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @Tag(name = "Transactions")
-final class TransactionListController {
-
-    private final Coordinator coordinator;
-    private final ViewMapper viewMapper;
-
-    TransactionListController(Coordinator coordinator, ViewMapper viewMapper) {
-        this.coordinator = coordinator;
-        this.viewMapper = viewMapper;
-    }
+record TransactionListController(Coordinator coordinator, ViewMapper viewMapper) {
 
     /**
      * A page of transactions.

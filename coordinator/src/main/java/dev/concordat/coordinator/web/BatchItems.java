@@ -17,15 +17,7 @@ import org.springframework.stereotype.Component;
 
 /** Handles each part of a batch request as if it were a separate request. Thread-safe. */
 @Component
-public final class BatchItems {
-
-    private final RateLimit limit;
-    private final HistoryLink link;
-
-    BatchItems(RateLimit limit, HistoryLink link) {
-        this.limit = limit;
-        this.link = link;
-    }
+public record BatchItems(RateLimit limit, HistoryLink link) {
 
     /**
      * Starts one part. Its failure, now or later, does not affect the other parts.

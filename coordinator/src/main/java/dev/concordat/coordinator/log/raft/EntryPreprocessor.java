@@ -21,26 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Processes an entry on the leader before it is appended: adds the leader's timestamp (R4), and rejects entries that
  * must not get into the log. Thread-safe.
  */
-final class EntryPreprocessor {
-
-    private final InstantSource clock;
-    private final NodeVitals vitals;
-    private final LocalAppends appends;
-    private final Replica replica;
-    private final ForwardingTracker forwardingTracker;
-
-    EntryPreprocessor(
-            InstantSource clock,
-            NodeVitals vitals,
-            LocalAppends appends,
-            Replica replica,
-            ForwardingTracker forwardingTracker) {
-        this.forwardingTracker = forwardingTracker;
-        this.replica = replica;
-        this.clock = clock;
-        this.vitals = vitals;
-        this.appends = appends;
-    }
+record EntryPreprocessor(
+        InstantSource clock,
+        NodeVitals vitals,
+        LocalAppends appends,
+        Replica replica,
+        ForwardingTracker forwardingTracker) {
 
     /** Returns the context of the entry to append, or a context that carries the reason for rejecting it. */
     TransactionContext process(RaftClientRequest request, StateMachine machine) {

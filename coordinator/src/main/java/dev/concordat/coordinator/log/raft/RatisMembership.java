@@ -23,8 +23,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Executes a {@link MembershipGoal} step by step, sending each step to the current leader. The leader rejects a step
  * that was computed for a different membership, so that changes from several nodes cannot interleave.
+ *
+ * @param self this node's current address. In a single-node cluster, the log may contain an older one
  */
-final class RatisMembership implements ClusterMembership {
+record RatisMembership(RaftServer.Division division, RaftTransport transport, RaftOptions.Member self)
+        implements ClusterMembership {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RatisMembership.class);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(25);
@@ -34,21 +37,6 @@ final class RatisMembership implements ClusterMembership {
      * time.
      */
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
-
-    private final RaftServer.Division division;
-    private final RaftTransport transport;
-    private final RaftOptions.Member self;
-
-    /**
-     * Creates the membership operations of this node.
-     *
-     * @param self this node's current address. In a single-node cluster, the log may contain an older one
-     */
-    RatisMembership(RaftServer.Division division, RaftTransport transport, RaftOptions.Member self) {
-        this.division = division;
-        this.transport = transport;
-        this.self = self;
-    }
 
     @Override
     public MembershipChange addOrUpdate(MemberSpec spec, Runnable beforeAdding) {

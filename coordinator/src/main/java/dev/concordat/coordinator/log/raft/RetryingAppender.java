@@ -19,21 +19,9 @@ import org.jspecify.annotations.Nullable;
  * limits of {@link RaftOptions.Timing}. A duplicate entry is harmless, because commands are idempotent, and the first
  * copy provides the replies.
  */
-final class RetryingAppender {
+record RetryingAppender(Replica replica, LocalAppends appends, EntrySender sender, RaftOptions.Timing timing) {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
-
-    private final Replica replica;
-    private final LocalAppends appends;
-    private final EntrySender sender;
-    private final RaftOptions.Timing timing;
-
-    RetryingAppender(Replica replica, LocalAppends appends, EntrySender sender, RaftOptions.Timing timing) {
-        this.replica = replica;
-        this.appends = appends;
-        this.sender = sender;
-        this.timing = timing;
-    }
 
     /**
      * Blocks until the replies are available. Fails like {@link dev.concordat.coordinator.log.ReplicatedLog#append}.

@@ -29,7 +29,7 @@ import org.springframework.web.servlet.resource.NoResourceFoundException;
 
 /** Converts every exception that ends a request to a problem response. */
 @RestControllerAdvice
-public final class ProblemAdvice {
+public record ProblemAdvice(ProblemWriter writer) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ProblemAdvice.class);
 
@@ -46,12 +46,6 @@ public final class ProblemAdvice {
             Problem.NOT_ACCEPTABLE,
             Problem.TOO_LARGE,
             Problem.UNSUPPORTED_MEDIA_TYPE);
-
-    private final ProblemWriter writer;
-
-    ProblemAdvice(ProblemWriter writer) {
-        this.writer = writer;
-    }
 
     /** The client has disconnected, so no response can be sent. */
     @ExceptionHandler

@@ -12,13 +12,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 /** Responds to errors raised outside controllers, of which only the status is known. */
 @Controller
 @Hidden
-final class UnhandledErrorController implements ErrorController {
-
-    private final ProblemWriter writer;
-
-    UnhandledErrorController(ProblemWriter writer) {
-        this.writer = writer;
-    }
+record UnhandledErrorController(ProblemWriter writer) implements ErrorController {
 
     @RequestMapping("${server.error.path:/error}")
     void error(HttpServletRequest request, HttpServletResponse response) throws IOException {

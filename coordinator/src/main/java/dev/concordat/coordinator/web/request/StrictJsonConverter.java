@@ -12,13 +12,7 @@ import org.springframework.http.MediaType;
 import org.springframework.http.converter.HttpMessageConverter;
 
 /** Reads controllers' request bodies with {@link StrictJson}. Thread-safe. */
-public final class StrictJsonConverter implements HttpMessageConverter<Object> {
-
-    private final StrictJson json;
-
-    public StrictJsonConverter(StrictJson json) {
-        this.json = json;
-    }
+public record StrictJsonConverter(StrictJson json) implements HttpMessageConverter<Object> {
 
     @Override
     public boolean canRead(Class<?> type, @Nullable MediaType mediaType) {

@@ -12,15 +12,10 @@ import org.springframework.transaction.CannotCreateTransactionException;
 /**
  * The template that is used when a required setting is missing. It begins no global transaction, and throws an
  * exception that names the setting.
+ *
+ * <p>{@code missingSetting} names the setting.
  */
-public final class UnconfiguredTransactionTemplate implements GlobalTransactionTemplate {
-
-    private final String missingSetting;
-
-    /** {@code missingSetting} names the setting. */
-    public UnconfiguredTransactionTemplate(String missingSetting) {
-        this.missingSetting = missingSetting;
-    }
+public record UnconfiguredTransactionTemplate(String missingSetting) implements GlobalTransactionTemplate {
 
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(

@@ -25,27 +25,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a JMS provider that sending needs. It stores messages in the outbox and contacts no broker. */
-final class StoringConnections {
+record StoringConnections(String channel, Outbox outbox) {
 
     private static final int MAX_PRIORITY = 9;
-
-    private final String channel;
-    private final Outbox outbox;
 
     /** Handles a call by the method's name. */
     @FunctionalInterface
     interface CallHandler {
         @Nullable
         Object call(String method, @Nullable Object[] arguments) throws JMSException, IOException;
-    }
-
-    StoringConnections(String channel, Outbox outbox) {
-        this.channel = channel;
-        this.outbox = outbox;
-    }
-
-    Outbox outbox() {
-        return outbox;
     }
 
     ConnectionFactory factory() {

@@ -14,14 +14,7 @@ import org.springframework.kafka.core.RoutingKafkaTemplate;
 import org.springframework.kafka.transaction.KafkaAwareTransactionManager;
 
 /** Adds the outbox to the producers of every factory that is a bean or belongs to a template or transaction manager bean. */
-public final class KafkaPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
-
-    private final ListableBeanFactory beans;
-
-    /** Creates a post-processor. */
-    public KafkaPostProcessor(ListableBeanFactory beans) {
-        this.beans = beans;
-    }
+public record KafkaPostProcessor(ListableBeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

@@ -10,13 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the routes for leases and polls. */
-final class ParticipantRoutes {
+record ParticipantRoutes(Leases leases, Orders orders, Transactions transactions) {
 
     private static final String INSTANCE = "/v1/participants/*/instances/*";
-
-    private final Leases leases;
-    private final Orders orders;
-    private final Transactions transactions;
 
     record Participant(String participant, List<Instance> instances, long inDoubt, String circuit) {}
 
@@ -26,12 +22,6 @@ final class ParticipantRoutes {
             boolean up,
             Instant expiresAt,
             @Nullable String channel) {}
-
-    ParticipantRoutes(Leases leases, Orders orders, Transactions transactions) {
-        this.leases = leases;
-        this.orders = orders;
-        this.transactions = transactions;
-    }
 
     void addTo(Router router) {
         router.add(

@@ -9,13 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
 /** Presents a {@link BorrowedConnection} to code that expects a {@link Connection}. */
-final class BorrowedView implements InvocationHandler {
-
-    private final BorrowedConnection borrowed;
-
-    private BorrowedView(BorrowedConnection borrowed) {
-        this.borrowed = borrowed;
-    }
+record BorrowedView(BorrowedConnection borrowed) implements InvocationHandler {
 
     static Connection of(BorrowedConnection borrowed) {
         return Proxies.of(ConnectionProxy.class, new BorrowedView(borrowed));

@@ -20,11 +20,9 @@ import org.springframework.dao.DataAccessException;
  * Reads the server's prepared transactions. {@code XA RECOVER} lists those of all schemas and users, with nothing but
  * their names. The age and the cluster of a branch come from its uncommitted fence row. Thread-safe.
  */
-final class XaRecover {
+record XaRecover(MySqlDatabase database) {
 
     private static final Logger LOG = LoggerFactory.getLogger(XaRecover.class);
-
-    private final MySqlDatabase database;
 
     /** A prepared branch of this participant in this schema. */
     record Branch(Gid gid, Duration age) {}
@@ -37,10 +35,6 @@ final class XaRecover {
     record Listing(List<Branch> owned, List<Xid> others) {}
 
     private record Row(String gtrid, String participant, String cluster, Duration age) {}
-
-    XaRecover(MySqlDatabase database) {
-        this.database = database;
-    }
 
     List<Xid> all() {
         return database.jdbc().query("xa recover", (row, number) -> {
