@@ -1,11 +1,13 @@
 package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.ScopePolicy;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import dev.concordat.participant.internal.threads.ContextlessPipelines;
 import dev.concordat.participant.internal.threads.ReactorPropagation;
@@ -13,6 +15,8 @@ import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -191,6 +195,43 @@ class ReactorSubscriptionsTest {
                     .run();
             assertThat(headers.block()).contains("Concordat");
         }
+    }
+
+    @Test
+    void aFutureThatOutlivesTheDecisionContinuesIndependently() {
+        Sinks.Empty<Void> slow = Sinks.empty();
+
+        String cause = inTransaction(false, () -> {
+            CompletableFuture<?> future = slow.asMono().then(pipeline()).toFuture();
+            assertThatThrownBy(() -> future.get(1, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        });
+        slow.tryEmitEmpty().orThrow();
+
+        assertThat(cause).isEqualTo("none");
+        assertThat(work.join()).isEqualTo(Work.INDEPENDENT);
+        assertThat(ThreadBinding.hasContext()).isFalse();
+    }
+
+    @Test
+    void aFutureOfAnAbortedTransactionStaysInIt() {
+        Sinks.Empty<Void> slow = Sinks.empty();
+
+        inTransaction(false, () -> {
+            var unused = slow.asMono().then(pipeline()).toFuture();
+            BranchScope.current().orElseThrow().branches().setRollbackOnly("lost-call", "no response");
+        });
+        slow.tryEmitEmpty().orThrow();
+
+        assertThat(work.join()).isEqualTo(Work.PARTICIPATES);
+    }
+
+    @Test
+    void strictModeWaitsForAFuture() {
+        inTransaction(true, () -> {
+            var unused = pipeline().toFuture();
+        });
+
+        assertThat(work).isCompletedWithValue(Work.PARTICIPATES);
     }
 
     @Test

@@ -37,6 +37,7 @@ public final class CapturedContext {
     private final @Nullable CapturedContext parent = ThreadBinding.currentSnapshot();
     private final AtomicReference<State> state = new AtomicReference<>(State.SUBMITTED);
     private volatile boolean participated;
+    private volatile boolean optional;
     private volatile @Nullable Thread thread;
     private volatile @Nullable Future<?> result;
 
@@ -90,6 +91,15 @@ public final class CapturedContext {
     /** Watches the task's future, to detect a cancellation before the task starts. */
     public void watch(Future<?> future) {
         result = future;
+    }
+
+    /** Marks a pipeline for which the decision does not wait. See {@link OpenTasks#hasReleasedPipelines}. */
+    public void makeOptional() {
+        optional = true;
+    }
+
+    boolean isOptional() {
+        return optional;
     }
 
     /** Stops tracking a task that was rejected and will never run. */
@@ -186,6 +196,10 @@ public final class CapturedContext {
     boolean isCancelled() {
         Future<?> watched = result;
         return watched != null && watched.isCancelled() && state.compareAndSet(State.SUBMITTED, State.FINISHED);
+    }
+
+    String callSite() {
+        return callSite;
     }
 
     String describe() {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -9,9 +10,15 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tracks the tasks of one scope that are queued or running on other threads. Thread-safe. */
 public final class OpenTasks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OpenTasks.class);
+    private static final ExpiringCache<String, Boolean> WARNED =
+            new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
 
     /** The polling interval for tasks that are canceled before they start, which send no signal. */
     private static final long CANCEL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -25,6 +32,7 @@ public final class OpenTasks {
     private final Set<CapturedContext> open = new LinkedHashSet<>();
     private boolean closed;
     private boolean used;
+    private volatile boolean released;
 
     OpenTasks(BranchRegistry registry, LongSupplier nanosToDeadline) {
         this.registry = registry;
@@ -79,7 +87,22 @@ public final class OpenTasks {
      * before the branch registry is sealed.
      */
     public void awaitAll() {
-        List<CapturedContext> unfinished = await(nanosToDeadline);
+        awaitAll(false);
+    }
+
+    /** Like {@link #awaitAll()}. If the scope has {@code failed}, its pipelines stay in it, so that their later work is rejected. */
+    public void awaitAll(boolean failed) {
+        List<CapturedContext> unfinished;
+        lock.lock();
+        try {
+            boolean first = !closed;
+            unfinished = await(nanosToDeadline);
+            if (first && !failed && unfinished.isEmpty()) {
+                open.forEach(this::releaseIfOptional);
+            }
+        } finally {
+            lock.unlock();
+        }
         if (!unfinished.isEmpty()) {
             String descriptions = unfinished.stream()
                     .limit(MAX_LISTED_TASKS)
@@ -123,10 +146,28 @@ public final class OpenTasks {
         }
     }
 
+    private void releaseIfOptional(CapturedContext task) {
+        if (!task.isOptional() || registry.rollbackCause().isPresent()) {
+            return;
+        }
+        released = true;
+        if (WARNED.putIfAbsent(task.callSite(), true)) {
+            LOG.warn(
+                    "A global transaction calls toFuture() and does not wait, so the rest of the pipeline is independent and"
+                            + " not atomic. Wait for the future, cancel it, or set concordat.strict=true, at={}",
+                    task.callSite());
+        }
+    }
+
+    /** Whether the scope has succeeded before an optional pipeline ended. Its pipelines then continue without a transaction. */
+    public boolean hasReleasedPipelines() {
+        return released;
+    }
+
     private List<CapturedContext> otherTasks() {
         open.removeIf(CapturedContext::isCancelled);
         return open.stream()
-                .filter(task -> !task.isRunningOn(Thread.currentThread()))
+                .filter(task -> !task.isOptional() && !task.isRunningOn(Thread.currentThread()))
                 .toList();
     }
 }

@@ -142,6 +142,11 @@ public final class ThreadBinding implements BranchScope.Binding {
         ThreadBinding binding;
         if (target != null) {
             CapturedContext snapshot = CapturedContext.ofLibrary(target);
+            // Checked second: once the task is tracked, the scope waits for it before it releases anything.
+            if (target.tasks().hasReleasedPipelines()) {
+                switchTo(null);
+                return;
+            }
             snapshot.start();
             binding = push(target, snapshot);
         } else if (current != null && current.scope != null && !current.boundByLibrary) {

@@ -132,7 +132,7 @@ public final class IncomingCall {
      * known.
      */
     public BranchesHeader finish(boolean failed, int status, @Nullable String problem) {
-        scope.tasks().awaitAll();
+        scope.tasks().awaitAll(failed || status >= MIN_ERROR_STATUS);
         return computeHeader(failed, status, problem);
     }
 

@@ -44,6 +44,8 @@ public enum LibraryMember {
     JETTY_REDIRECTS("followRedirects", "org.eclipse.jetty.client.HttpClient"),
     REACTOR_CONFIG("configuration/0", "reactor.netty.http.client.HttpClient"),
     REACTOR_REDIRECTS("followRedirectPredicate", "reactor.netty.http.client.HttpClientConfig"),
+    REACTOR_ERROR_CALLBACK(
+            "errorConsumer", "reactor.core.publisher.LambdaSubscriber", "reactor.core.publisher.LambdaMonoSubscriber"),
     APACHE_CONFIG(
             "defaultConfig",
             "org.apache.hc.client5.http.impl.classic.InternalHttpClient",

@@ -42,6 +42,13 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
         this.unobserved = unobserved;
     }
 
+    /** Lets the subscription outlive the decision. */
+    void makeOptional() {
+        if (task != null) {
+            task.makeOptional();
+        }
+    }
+
     /** Stops the decision's wait. */
     void end() {
         if (task != null) {

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.ThreadBinding;
+import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.internal.threads.ReactorCaller.Kind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.DirectFieldAccessor;
 import reactor.core.CoreSubscriber;
 import reactor.util.context.Context;
 
@@ -84,6 +84,8 @@ final class Subscriptions {
             joined.track(!caller.waits() && !hasErrorCallback(target));
         }
         if (!policy.strict() && target instanceof CompletableFuture<?> future) {
+            // The caller may stop waiting with get(timeout), which sends no signal.
+            joined.makeOptional();
             // A timeout completes the future without canceling its subscription.
             var unused = future.whenComplete((value, failure) -> joined.end());
         }
@@ -102,8 +104,7 @@ final class Subscriptions {
 
     /** Reactor's subscribers for lambdas have no getter. */
     private static boolean hasErrorCallback(Object subscriber) {
-        DirectFieldAccessor fields = new DirectFieldAccessor(subscriber);
-        return fields.isReadableProperty("errorConsumer") && fields.getPropertyValue("errorConsumer") != null;
+        return LibraryMember.REACTOR_ERROR_CALLBACK.getUnlessForeign(subscriber) != null;
     }
 
     /** Binds the scope as Reactor would. A shared source signals all its subscribers in the context of the first. */
@@ -122,6 +123,9 @@ final class Subscriptions {
 
     /** Binds the scope so that it stays on the thread when Reactor restores a context without it. */
     private static Binding pin(BranchScope scope) {
+        if (scope.tasks().hasReleasedPipelines()) {
+            return restore(null);
+        }
         return BranchScope.current().filter(scope::equals).isPresent()
                 ? ThreadBinding.pushAgain(scope)
                 : CapturedContext.beginTaskIn(scope);
