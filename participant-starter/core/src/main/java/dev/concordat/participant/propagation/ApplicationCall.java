@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,22 +24,25 @@ final class ApplicationCall implements CallFailures.Listener {
     private final List<Write> writes = new ArrayList<>();
     private final @Nullable ApplicationCall outer;
 
-    /** An exchange that has reported work. The body is computed only to compare two requests. */
-    private record Write(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
+    /** An exchange that has reported work, with the {@code Location} header of its response. */
+    private record Write(
+            OutgoingCall exchange,
+            String method,
+            URI address,
+            @Nullable String location) {
 
+        /** Ignores the query and the body, because an interceptor may change them for each attempt. */
         boolean isRepeatedBy(Write later) {
             return exchange.hasWork()
                     && !exchange.equals(later.exchange)
                     && method.equals(later.method)
-                    && hasSameContent(later);
+                    && Objects.equals(address.getAuthority(), later.address.getAuthority())
+                    && Objects.equals(address.getPath(), later.address.getPath())
+                    && (address.equals(later.address) || !redirectsToQuery(later.address.getRawQuery()));
         }
 
-        /** Strict mode ignores the query and the body, because an interceptor may change them for each attempt. */
-        private boolean hasSameContent(Write later) {
-            return exchange.scope().policy().strict()
-                    ? Objects.equals(address.getAuthority(), later.address.getAuthority())
-                            && Objects.equals(address.getPath(), later.address.getPath())
-                    : address.equals(later.address) && body.get().equals(later.body.get());
+        private boolean redirectsToQuery(@Nullable String query) {
+            return location != null && location.endsWith(query == null ? address.getRawPath() : "?" + query);
         }
     }
 
@@ -61,17 +63,17 @@ final class ApplicationCall implements CallFailures.Listener {
     }
 
     /**
-     * Aborts if this exchange and an equal request of the same call have both written. Neither can be left out, because
+     * Aborts if this exchange and one of the same call, method and path have both written. Neither can be left out, because
      * the application may receive either response. Call it after the response is recorded.
      */
-    synchronized void checkRepeat(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
+    synchronized void checkRepeat(OutgoingCall exchange, String method, URI address, @Nullable String location) {
         if (outer != null) {
-            outer.checkRepeat(exchange, method, address, body);
+            outer.checkRepeat(exchange, method, address, location);
         }
         if (!exchange.hasWork()) {
             return;
         }
-        Write write = new Write(exchange, method, address, body);
+        Write write = new Write(exchange, method, address, location);
         if (writes.stream().anyMatch(earlier -> earlier.isRepeatedBy(write))) {
             exchange.scope()
                     .branches()

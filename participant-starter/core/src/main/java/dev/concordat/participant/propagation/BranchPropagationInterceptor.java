@@ -11,7 +11,6 @@ import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import org.springframework.http.HttpHeaders;
@@ -83,8 +82,11 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
                 // An outer interceptor may retry.
                 InterceptorChain.rewindTo(this, execution);
             }
-            ByteBuffer sent = ByteBuffer.wrap(content);
-            whole.checkRepeat(opened.get(), hop.getMethod().name(), hop.getURI(), () -> sent);
+            whole.checkRepeat(
+                    opened.get(),
+                    hop.getMethod().name(),
+                    hop.getURI(),
+                    response.getHeaders().getFirst(HttpHeaders.LOCATION));
             Optional<Redirect> redirect = hops < Redirect.MAX_HOPS ? redirect(hop, response) : Optional.empty();
             if (redirect.isEmpty()) {
                 return response;

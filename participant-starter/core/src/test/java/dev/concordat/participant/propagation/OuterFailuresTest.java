@@ -3,10 +3,11 @@ package dev.concordat.participant.propagation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.internal.context.ScopePolicy;
+import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.RestClients;
 import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
 import feign.Feign;
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
@@ -36,9 +37,12 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.mock.http.client.MockClientHttpResponse;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestClientException;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientAdapter;
+import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.support.WebClientAdapter;
@@ -87,6 +91,65 @@ class OuterFailuresTest {
                 }));
 
         assertAborts(() -> rooms(RestClientAdapter.create(client)).get());
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // Returns null on purpose.
+    void aRestClientsCheckOfARequiredValueAborts() {
+        RestClient client = restClientBean().build();
+
+        assertThatThrownBy(() -> client.get().uri(ok).exchangeForRequiredValue((request, response) -> null))
+                .isInstanceOf(IllegalStateException.class);
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUndecodableBodyAbortsWithAnyObservationRegistry(boolean off) {
+        RestClient client = restClientBean()
+                .build()
+                .mutate()
+                .observationRegistry(off ? ObservationRegistry.NOOP : ObservationRegistry.create())
+                .build();
+
+        assertThatThrownBy(() ->
+                        client.get().uri(server.url("/garbled")).retrieve().body(Integer.class))
+                .isInstanceOf(RestClientException.class);
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @Test
+    void eachExecutionOfARestClientsRequestIsACall() {
+        RestClient.RequestHeadersSpec<?> request =
+                restClientBean().build().get().uri(ok);
+
+        request.retrieve().toBodilessEntity();
+        request.retrieve().toBodilessEntity();
+        assertThatThrownBy(() -> request.headers(headers -> {
+                    throw rejection();
+                }))
+                .hasMessage(REJECTED);
+
+        assertThat(transaction.committed()).containsExactly("1", "2");
+    }
+
+    @Test
+    void anInterceptorThatReplacesASuccessWithAnErrorStatusAborts() {
+        RestClient client = restClientBean()
+                .build()
+                .mutate()
+                .requestInterceptors(chain -> chain.add(0, (request, body, execution) -> {
+                    execution.execute(request, body).close();
+                    return new MockClientHttpResponse(new byte[0], 500);
+                }))
+                .build();
+
+        HttpStatusCode status = client.get().uri(ok).exchange((request, response) -> response.getStatusCode());
+
+        assertThat(status).isEqualTo(HttpStatusCode.valueOf(500));
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
@@ -215,14 +278,15 @@ class OuterFailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, lost-call", "2, none"})
-    void anOkHttpInterceptorMustNotSendTheSameWriteTwice(byte secondBody, String abortCause) throws IOException {
+    @CsvSource({"/ok, lost-call", "/ok?nonce=2, lost-call", "/other, none"})
+    void anOkHttpInterceptorMustNotSendTheSameWriteTwice(String secondPath, String abortCause) throws IOException {
         OkHttpClient client = withFirst(chain -> {
             Request.Builder request = chain.request().newBuilder();
             chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
                     .close();
-            return chain.proceed(
-                    request.post(RequestBody.create(new byte[] {secondBody})).build());
+            return chain.proceed(request.url(server.url(secondPath))
+                    .post(RequestBody.create(new byte[] {2}))
+                    .build());
         });
 
         TestClient.get(client, ok);
@@ -231,8 +295,8 @@ class OuterFailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, lost-call", "2, none"})
-    void aRestClientsInterceptorMustNotSendTheSameWriteTwice(byte secondBody, String abortCause) {
+    @ValueSource(bytes = {1, 2})
+    void aRestClientsInterceptorMustNotSendTheSameWriteTwice(byte secondBody) {
         RestClient client = instrument(RestClient.builder().requestInterceptor((request, body, execution) -> {
             execution.execute(request, new byte[] {1}).close();
             return execution.execute(request, new byte[] {secondBody});
@@ -240,24 +304,14 @@ class OuterFailuresTest {
 
         client.post().uri(ok).body(new byte[] {1}).retrieve().toBodilessEntity();
 
-        assertThat(transaction.abortCause()).isEqualTo(abortCause);
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
-    void strictModeRecognizesARepeatWithAnotherQueryAndBody() throws IOException {
-        OkHttpClient client = withFirst(chain -> {
-            Request.Builder request = chain.request().newBuilder();
-            chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
-                    .close();
-            return chain.proceed(request.url(ok + "?nonce=2")
-                    .post(RequestBody.create(new byte[] {2}))
-                    .build());
-        });
-        try (BoundTransaction strict = new BoundTransaction(new ScopePolicy(true, true))) {
-            TestClient.get(client, ok);
+    void aRedirectToAnotherQueryIsNoRepeat() throws IOException {
+        TestClient.get(okHttp(), server.url("/pages"));
 
-            assertThat(strict.abortCause()).isEqualTo("lost-call");
-        }
+        assertThat(transaction.committed()).containsExactly("1", "2");
     }
 
     @Test
@@ -265,7 +319,9 @@ class OuterFailuresTest {
         WebClient client = bean(webClient(), WebClient.Builder.class)
                 .filters(filters -> filters.add(0, (request, next) -> next.exchange(request)
                         .flatMap(ClientResponse::releaseBody)
-                        .then(next.exchange(request))))
+                        .then(next.exchange(ClientRequest.from(request)
+                                .body((message, context) -> request.body().insert(message, context))
+                                .build()))))
                 .build();
 
         client.get().uri(ok).retrieve().toBodilessEntity().block();
@@ -305,6 +361,13 @@ class OuterFailuresTest {
                         .requestFactory(new JdkClientHttpRequestFactory())
                         .build(),
                 new BranchPropagationInterceptor(transaction.calls));
+    }
+
+    private RestClient.Builder restClientBean() {
+        return (RestClient.Builder)
+                new RestClientBeanPostProcessor(() -> new BranchPropagationInterceptor(transaction.calls))
+                        .postProcessAfterInitialization(
+                                RestClient.builder().requestFactory(new JdkClientHttpRequestFactory()), "builder");
     }
 
     private WebClient.Builder webClient() {

@@ -14,7 +14,7 @@ import org.springframework.http.client.observation.ClientRequestObservationConte
 
 /**
  * Reports the failures of {@code RestClient} and {@code RestTemplate} calls that no interceptor can see, such as a body that
- * cannot be converted. A call's observation is the only hook that spans all of it. Thread-safe.
+ * cannot be converted. It uses the call's observation. Thread-safe.
  */
 public final class CallFailures implements ObservationHandler<ClientRequestObservationContext> {
 
@@ -24,6 +24,14 @@ public final class CallFailures implements ObservationHandler<ClientRequestObser
     /** A registry does not reveal its handlers, and many clients share one. */
     private static final Set<ObservationRegistry> OBSERVED =
             Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
+
+    /** Stands in for {@link ObservationRegistry#NOOP}, which accepts no handler. */
+    private static final ObservationRegistry OWN = ObservationRegistry.create();
+
+    static {
+        OWN.observationConfig()
+                .observationPredicate((name, context) -> BranchScope.current().isPresent());
+    }
 
     /** Receives the result of one call. */
     public interface Listener {
@@ -37,18 +45,18 @@ public final class CallFailures implements ObservationHandler<ClientRequestObser
 
     private CallFailures() {}
 
-    /** Adds the handler to a client's registry and returns it. For a client without one, returns a new registry. */
+    /** Adds the handler to a client's registry and returns it. For a client without one, returns the starter's. */
     public static ObservationRegistry addTo(ObservationRegistry registry) {
-        if (!registry.equals(ObservationRegistry.NOOP)) {
-            if (OBSERVED.add(registry)) {
-                registry.observationConfig().observationHandler(new CallFailures());
-            }
-            return registry;
+        ObservationRegistry used = registry.equals(ObservationRegistry.NOOP) ? OWN : registry;
+        if (OBSERVED.add(used)) {
+            used.observationConfig().observationHandler(new CallFailures());
         }
-        ObservationRegistry own = ObservationRegistry.create();
-        own.observationConfig()
-                .observationPredicate((name, context) -> BranchScope.current().isPresent());
-        return addTo(own);
+        return used;
+    }
+
+    /** Returns the registry that a client had before {@link #addTo}. */
+    public static ObservationRegistry original(ObservationRegistry registry) {
+        return registry.equals(OWN) ? ObservationRegistry.NOOP : registry;
     }
 
     @Override

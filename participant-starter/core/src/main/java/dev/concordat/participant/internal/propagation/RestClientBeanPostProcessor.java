@@ -39,15 +39,14 @@ public final class RestClientBeanPostProcessor
             remember(template);
         } else if (bean instanceof RestClient.Builder builder) {
             RestClients.customize(builder, interceptor.get());
-        } else if (bean instanceof RestClient client && isSpringImplementation(client)) {
+            return WatchedRestClient.decorate(builder);
+        } else if (bean instanceof RestClient
+                && WatchedRestClient.decorate(bean) instanceof RestClient client
+                && WatchedRestClient.isDecorated(client)) {
+            // Any other client is a mock or a decorator, which would lose its type and behavior if it were rebuilt.
             return RestClients.instrument(client, interceptor.get());
         }
         return bean;
-    }
-
-    /** A rebuilt client would lose the type and the behavior of a mock or a decorator. */
-    private static boolean isSpringImplementation(RestClient client) {
-        return client.getClass().getName().equals("org.springframework.web.client.DefaultRestClient");
     }
 
     private synchronized void remember(RestTemplate template) {

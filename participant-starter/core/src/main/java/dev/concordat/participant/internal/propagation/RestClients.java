@@ -42,6 +42,16 @@ public final class RestClients {
         return changed[0];
     }
 
+    /** A {@link WatchedRestClient} needs the costly observation only for a status that an outer interceptor replaces. */
+    static void observeOnlyOuterInterceptors(RestClient.Builder builder) {
+        if (LibraryMember.SPRING_OBSERVATIONS.get(builder) instanceof ObservationRegistry registry) {
+            builder.requestInterceptors(chain -> builder.observationRegistry(
+                    chain.isEmpty() || chain.get(0) instanceof BranchPropagationInterceptor
+                            ? CallFailures.original(registry)
+                            : CallFailures.addTo(registry)));
+        }
+    }
+
     public static void instrument(RestTemplate template, BranchPropagationInterceptor interceptor) {
         ObservationRegistry registry = template.getObservationRegistry();
         if (registry != null) {
