@@ -2,10 +2,20 @@ package dev.concordat.participant.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.incoming.HolderLocator;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
+import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
@@ -16,7 +26,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -195,6 +207,33 @@ class ForwardedRequestTest {
         assertThat(forward(request(), HEADER.withPrepare(PrepareMode.ON_RETURN), base()))
                 .isTrue();
         assertThat(received).hasSize(1);
+    }
+
+    @Test
+    void conversationReachesEachOfAHundredInstancesInOneHop() throws IOException {
+        Map<String, String> instances = new LinkedHashMap<>();
+        for (int i = 100; i > 0; i--) {
+            instances.put("i-" + i, base() + "/i-" + i + Callbacks.PATH);
+        }
+        CoordinatorClient coordinators = mock(CoordinatorClient.class, RETURNS_DEEP_STUBS);
+        when(coordinators.participants().instances(any(), any())).thenReturn(instances);
+        ParticipatingDatabase database = mock(ParticipatingDatabase.class, RETURNS_DEEP_STUBS);
+        DataSourceRegistry dataSources = mock();
+        when(dataSources.entries()).thenReturn(List.of(new DatabaseEntry(mock(), database, mock())));
+        RequestForwarder forwarder = new RequestForwarder(
+                "i-0",
+                new JdbcHolderLocator(
+                        new ParticipantName("bank"), PrepareMode.ON_RETURN, () -> dataSources, () -> coordinators));
+
+        for (String instance : instances.keySet()) {
+            when(database.resource().findRemoteHolder(HEADER.transaction())).thenReturn(Optional.of(instance));
+            received.clear();
+
+            assertThat(forwarder.forwardOrReject(request(), new MockHttpServletResponse(), HEADER))
+                    .isTrue();
+
+            assertThat(received).singleElement().asString().startsWith("/" + instance + "/write/b ");
+        }
     }
 
     @Test
