@@ -6,13 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.context.BranchScope;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.DelegatingConnection;
+import org.apache.tomcat.jdbc.pool.PoolConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -195,6 +200,36 @@ class ConnectionResetIT {
                 tomcat(Server.POSTGRESQL, true), pool -> new LazyConnectionDataSourceProxy(new UnknownPool(pool)))) {
             writeOnAStrayThread(shop);
             shop.inspector.assertUnchanged("a rejected write");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void transactionOfTheTestQueryIsReadOnlyBehindOtherDataSources(Server server) throws SQLException {
+        AtomicReference<DataSource> target = new AtomicReference<>();
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, false), pool -> {
+            target.set(pool);
+            return new LazyConnectionDataSourceProxy(pool);
+        })) {
+            PoolConfiguration settings = (PoolConfiguration) Objects.requireNonNull(target.get());
+            settings.setTestOnBorrow(true);
+            settings.setValidationInterval(0);
+            settings.setValidator((connection, action) -> {
+                new JdbcTemplate(new SingleConnectionDataSource(connection, true)).execute("select count(*) from note");
+                return true;
+            });
+
+            BranchScope.Binding readOnlyCall = BranchScope.readOnly(Duration.ofMinutes(1), System::nanoTime)
+                    .bind();
+            try {
+                shop.local(() -> assertThat(shop.read("kept")).isZero());
+                assertThatThrownBy(() -> shop.write("kept")).hasMessageContaining("tried to write");
+            } finally {
+                readOnlyCall.close();
+            }
+            writeOnAStrayThread(shop);
+
+            shop.assertStored("kept", 0);
         }
     }
 

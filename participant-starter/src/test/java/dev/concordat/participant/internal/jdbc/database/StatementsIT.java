@@ -49,7 +49,6 @@ class StatementsIT {
         fixture.execute("create function tells(what text) returns text language plpgsql as"
                 + " 'begin perform pg_notify(''channel'', what); return what; end'");
         fixture.execute("create function passes_on(what text) returns text language sql as 'select tells(what)'");
-        fixture.execute("create function stores() returns oid language sql as 'select lo_creat(-1)'");
         fixture.execute("create procedure works(what text) language plpgsql as"
                 + " 'begin insert into note values (what); end'");
     }
@@ -265,12 +264,20 @@ class StatementsIT {
 
     @Test
     void strictModeRejectsAFunctionThatWritesLargeObjectsOutsideALocalTransaction() throws Exception {
+        fixture.execute(
+                "create function stores() returns void language plpgsql as $$begin execute 'select lo_' || 'creat(-1)'; end$$");
         BranchScope.Binding binding = fixture.begin();
         try (Connection connection = fixture.connect()) {
             makeStrict();
             assertThatThrownBy(() -> JdbcFixture.execute(connection, "select stores()"))
-                    .isInstanceOf(BranchRefusedException.class)
-                    .hasNoCause();
+                    .isInstanceOf(BranchRefusedException.class);
+            assertThatThrownBy(() -> JdbcFixture.execute(connection, "select 1 / 0"))
+                    .hasMessageContaining("zero");
+            try (PreparedStatement query = connection.prepareStatement(
+                            "select 1 from pg_largeobject_metadata where age(xmin) < (select age(xmin) from pg_proc where proname = 'stores')");
+                    ResultSet stored = query.executeQuery()) {
+                assertThat(stored.next()).isFalse();
+            }
         } finally {
             binding.close();
         }

@@ -89,20 +89,23 @@ final class SessionGuard {
         readOnly.enable();
     }
 
-    /** Makes a transaction that begins now read-only. A session setting would apply only to later ones. */
-    void enableForTransaction() throws SQLException {
+    /**
+     * Makes a transaction that begins now read-only. A session setting would apply only to later ones.
+     *
+     * @param openedByPool whether an open transaction is not the application's but the pool's, such as that of its test query
+     */
+    void enableForTransaction(boolean openedByPool) throws SQLException {
         DriverView.State state = driver().state();
-        if (state != DriverView.State.OPEN && state != DriverView.State.FAILED) {
+        if (state == DriverView.State.OPEN ? openedByPool && !openedTransaction : state != DriverView.State.FAILED) {
             openedTransaction = true;
             driver().readOnlySession(connection).enableForTransaction();
         }
     }
 
-    /** Makes a transaction read-only that the pool has opened, for example with its test query. */
-    void enableForPoolTransaction() throws SQLException {
-        if (!openedTransaction && driver().state() == DriverView.State.OPEN) {
-            openedTransaction = driver().readOnlySession(connection).enableInOpenTransaction();
-        }
+    ReadOnlySession.@Nullable WriteCheck beginWriteCheck() throws SQLException {
+        return readOnly != null && readOnly.isEnabled() && connection.getAutoCommit()
+                ? readOnly.beginWriteCheck()
+                : null;
     }
 
     void disable() throws SQLException {

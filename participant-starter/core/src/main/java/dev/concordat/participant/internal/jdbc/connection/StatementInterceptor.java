@@ -2,8 +2,10 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,6 +57,11 @@ final class StatementInterceptor {
             driver.resetBranchSettings(guard.connection());
         }
         return driver.state();
+    }
+
+    /** Returns the check to close after the statement, if any. It takes two round trips, so only strict mode has it. */
+    ReadOnlySession.@Nullable WriteCheck beginWriteCheck() throws SQLException {
+        return guard.isEnabled() && ScopePolicy.isStrictScope() ? guard.beginWriteCheck() : null;
     }
 
     void afterStatement() {

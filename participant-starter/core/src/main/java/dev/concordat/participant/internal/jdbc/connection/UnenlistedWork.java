@@ -43,23 +43,17 @@ final class UnenlistedWork {
      * one: it was started in a global transaction without the context, or strict mode finds it without one.
      */
     void applyWritePolicy() throws SQLException {
-        if (BranchScope.current().isPresent()
+        Optional<BranchScope> scope = BranchScope.current();
+        if (scope.isPresent()
                 || !(enlistment.outsideWrites().areRefused()
                         || ThreadBinding.strayThreadOrigin().isPresent()
                         || (contextlessWork().isStrict() && isContextless()))) {
-            wasWritable = true;
+            wasWritable |= scope.isEmpty() || !scope.get().isReadOnly();
             guard.disable();
         } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
             guard.enable();
         } else {
-            guardTransaction();
-        }
-    }
-
-    private void guardTransaction() throws SQLException {
-        guard.enableForTransaction();
-        if (!wasWritable) {
-            guard.enableForPoolTransaction();
+            guard.enableForTransaction(!wasWritable);
         }
     }
 
@@ -101,7 +95,7 @@ final class UnenlistedWork {
         if (sql != null && guard.driver().rules().mayLeaveReadOnlyTransaction(sql)) {
             throw Guards.WRITES.rejectWrite(scope, "a statement tried to leave the read-only transaction", null);
         }
-        guard.enableForTransaction();
+        guard.enableForTransaction(!wasWritable);
     }
 
     /** Called after a statement has succeeded; {@code sql} is its text, if known. */

@@ -82,11 +82,6 @@ public interface BranchStore {
         return false;
     }
 
-    /** Whether the SQL mentions a function or view of this database that can write in a read-only transaction. */
-    default boolean mayWriteWhileReadOnly(String sql) {
-        return false;
-    }
-
     /** Waits until the synchronous standbys have all that is visible; false if they did not confirm in time. */
     default boolean awaitReplication(Gid.Owner owner) {
         return true;

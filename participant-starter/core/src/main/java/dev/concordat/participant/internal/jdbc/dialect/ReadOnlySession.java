@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the server reject writes by statements outside a local transaction, including writes through functions. It uses
@@ -15,13 +16,8 @@ public interface ReadOnlySession {
     /** Makes the session read-only. Takes one round trip the first time and none afterwards. */
     void enable() throws SQLException;
 
-    /** Makes only the new transaction read-only, in one round trip. It must not have executed any statement yet. */
+    /** Makes only this transaction read-only, in one round trip. MySQL and MariaDB commit an open one first. */
     void enableForTransaction() throws SQLException;
-
-    /** Makes the rest of an open transaction read-only. Returns false if the product cannot do that. */
-    default boolean enableInOpenTransaction() throws SQLException {
-        return false;
-    }
 
     /** Whether the server reports that read-only mode has since been switched off. */
     boolean wasDisabledExternally();
@@ -34,4 +30,17 @@ public interface ReadOnlySession {
 
     /** Called after {@link Connection#setReadOnly}, which some drivers implement with the same session setting. */
     default void onDriverModeChanged() throws SQLException {}
+
+    /** Begins to check one auto-commit statement for writes that read-only mode allows; null if the server allows none. */
+    default @Nullable WriteCheck beginWriteCheck() throws SQLException {
+        return null;
+    }
+
+    /** The check of one statement. */
+    interface WriteCheck extends AutoCloseable {
+
+        /** If the statement has written, undoes it and throws as the server does in read-only mode. */
+        @Override
+        void close() throws SQLException;
+    }
 }

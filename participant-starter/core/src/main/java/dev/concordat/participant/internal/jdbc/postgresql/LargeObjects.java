@@ -6,15 +6,9 @@ import java.util.regex.Pattern;
 final class LargeObjects {
 
     private static final String NAMES = "\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b";
-    private static final Pattern MENTION = Pattern.compile(NAMES, Pattern.CASE_INSENSITIVE);
     private static final Pattern WRITE = Pattern.compile(NAMES + "\"?\\s*\\(", Pattern.CASE_INSENSITIVE);
 
     private LargeObjects() {}
-
-    /** Checks the definition of a function or view, which may be only a list of the names that it uses. */
-    static boolean areMentionedIn(String definition) {
-        return MENTION.matcher(definition).find();
-    }
 
     /** Checks only the SQL text, so a call inside a stored function is not detected. */
     static boolean areWrittenBy(String sql) {

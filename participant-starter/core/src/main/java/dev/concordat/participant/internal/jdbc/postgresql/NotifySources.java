@@ -81,8 +81,7 @@ final class NotifySources {
         }
     }
 
-    private record CachedNames(
-            @Nullable Pattern names, @Nullable Pattern largeObjectWriters, long loadedAt) {}
+    private record CachedNames(@Nullable Pattern names, long loadedAt) {}
 
     /** {@code nanoClock} is a monotonic clock, used to reload the catalog periodically. */
     NotifySources(DataSource phaseTwo, LongSupplier nanoClock) {
@@ -97,12 +96,6 @@ final class NotifySources {
 
     boolean areMentionedIn(String sql) {
         Pattern names = names().names();
-        return names != null && names.matcher(sql).find();
-    }
-
-    /** Whether the SQL mentions a function or view that writes large objects, which the same scan finds. */
-    boolean mayWriteLargeObjects(String sql) {
-        Pattern names = names().largeObjectWriters();
         return names != null && names.matcher(sql).find();
     }
 
@@ -132,7 +125,7 @@ final class NotifySources {
             LOG.warn(
                     "Could not list the functions and views that notify, keeping the last list, problem={}",
                     e.toString());
-            cache.set(new CachedNames(stale.names(), stale.largeObjectWriters(), nanoClock.getAsLong()));
+            cache.set(new CachedNames(stale.names(), nanoClock.getAsLong()));
         } finally {
             refreshing.set(false);
         }
@@ -143,10 +136,7 @@ final class NotifySources {
                 DEFINITIONS,
                 (row, number) -> new Definition(
                         row.getString("name"), String.valueOf(row.getString("text")), row.getBoolean("view")));
-        return new CachedNames(
-                pattern(closure(definitions)),
-                pattern(closure(definitions, found -> LargeObjects.areMentionedIn(found.text()))),
-                nanoClock.getAsLong());
+        return new CachedNames(pattern(closure(definitions)), nanoClock.getAsLong());
     }
 
     private static @Nullable Pattern pattern(Set<String> names) {
@@ -159,12 +149,8 @@ final class NotifySources {
 
     /** Returns the objects whose text notifies and, transitively, the objects that mention them. */
     static Set<String> closure(List<Definition> definitions) {
-        return closure(definitions, Definition::notifies);
-    }
-
-    private static Set<String> closure(List<Definition> definitions, Predicate<Definition> direct) {
         Set<String> names = new HashSet<>();
-        Predicate<Definition> matches = direct;
+        Predicate<Definition> matches = Definition::notifies;
         while (true) {
             Set<String> next = definitions.stream()
                     .filter(definition -> !names.contains(definition.name()))

@@ -55,11 +55,6 @@ final class PostgresBranchStore implements BranchStore {
     }
 
     @Override
-    public boolean mayWriteWhileReadOnly(String sql) {
-        return notifySources.mayWriteLargeObjects(sql);
-    }
-
-    @Override
     public OpenBranch open(BranchStart start) {
         return new PostgresBranch(
                 start, notifySources, watchdog(), new PostgresPrepare(start, fence, roles(), prepared));

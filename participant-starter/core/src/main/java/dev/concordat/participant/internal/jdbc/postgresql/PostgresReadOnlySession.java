@@ -4,9 +4,11 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
 
 /** The guard by {@code default_transaction_read_only}, which also covers COPY and EXPLAIN ANALYZE. */
 final class PostgresReadOnlySession implements ReadOnlySession {
@@ -44,12 +46,6 @@ final class PostgresReadOnlySession implements ReadOnlySession {
     }
 
     @Override
-    public boolean enableInOpenTransaction() throws SQLException {
-        enableForTransaction();
-        return true;
-    }
-
-    @Override
     public boolean wasDisabledExternally() {
         return enabled && "off".equals(driver.setting(SETTING));
     }
@@ -74,5 +70,27 @@ final class PostgresReadOnlySession implements ReadOnlySession {
                                 previous, () -> statement.execute("set " + SETTING + " = off")));
             }
         }
+    }
+
+    /** PostgreSQL 14 and 15 let a read-only transaction write large objects, which only its transaction id reveals. */
+    @Override
+    public @Nullable WriteCheck beginWriteCheck() throws SQLException {
+        String version = String.valueOf(driver.setting("server_version"));
+        if (!(version.startsWith("14") || version.startsWith("15")) || driver.state() != DriverView.State.IDLE) {
+            return null;
+        }
+        Sql.execute(connection, "begin");
+        return () -> {
+            try {
+                if (driver.state() == DriverView.State.OPEN && !GuardedCommit.commit(connection, driver)) {
+                    throw new SQLException(
+                            "The statement has written in a read-only transaction", SqlStates.READ_ONLY_TRANSACTION);
+                }
+            } finally {
+                if (driver.state() != DriverView.State.IDLE) {
+                    BorrowedConnection.cleanUp(connection, () -> Sql.execute(connection, "rollback"));
+                }
+            }
+        };
     }
 }

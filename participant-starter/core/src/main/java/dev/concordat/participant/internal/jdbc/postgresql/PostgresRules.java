@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.context.ExpiringCache;
-import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
@@ -40,10 +39,7 @@ final class PostgresRules implements SqlRules {
     @Override
     public void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        if (PostgresTraits.mayEndReadOnly(sql)
-                || LargeObjects.areWrittenBy(sql)
-                || (ScopePolicy.isStrictScope()
-                        && databases.get().stream().anyMatch(database -> database.mayWriteWhileReadOnly(sql)))) {
+        if (PostgresTraits.mayEndReadOnly(sql) || LargeObjects.areWrittenBy(sql)) {
             throw Refusals.autoCommitWrite(transaction, null);
         }
         if (traits.transactionCommand() != null) {
