@@ -49,6 +49,7 @@ import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerInterceptor;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.support.HttpRequestWrapper;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.HttpServerErrorException;
@@ -121,6 +122,35 @@ class CallsIT {
             assertThat(committed()).contains("\"branch\":\"3\"").doesNotContain("\"branch\":\"2\"");
             assertThat(hotel.prepared()).hasSize(1);
             assertThat(hotel.fence()).containsExactly("2 tombstone");
+        }
+
+        @Test
+        void isRefusedIfAnInnerInterceptorRepeatsItsWrite() throws Exception {
+            RestClient repeating = travel.bean(RestClient.Builder.class)
+                    .requestInterceptor((request, body, execution) -> {
+                        execution.execute(request, body).close();
+                        // Another row, so that only the fence rows conflict.
+                        HttpRequestWrapper repeat = new HttpRequestWrapper(request) {
+                            @Override
+                            public URI getURI() {
+                                return request.getURI().resolve("suite");
+                            }
+                        };
+                        return execution.execute(repeat, body);
+                    })
+                    .build();
+
+            journeys.run(() -> {
+                notes.write("trip");
+                assertThatThrownBy(() -> repeating
+                                .post()
+                                .uri(hotel.url("/write/room"))
+                                .retrieve()
+                                .toBodilessEntity())
+                        .hasMessageContaining("has already prepared");
+            });
+
+            assertThat(committed()).doesNotContain("\"branch\":\"2\"");
         }
 
         @Test

@@ -211,10 +211,12 @@ class ResponsesIT {
         Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !bank.prepared()
                 .isEmpty());
         CompletableFuture<HttpResponse<String>> other = http.sendAsync(request("/write/b"), BodyHandlers.ofString());
-        Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !bank.query(
-                        "select 1 from pg_stat_activity where wait_event_type = 'Lock'"
-                                + " and datname = current_database()")
-                .isEmpty());
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(10))
+                .until(() -> other.isDone()
+                        || !bank.query("select 1 from pg_stat_activity where wait_event_type = 'Lock'"
+                                        + " and datname = current_database()")
+                                .isEmpty());
         release.countDown();
 
         assertThat(branches(failing.join())).doesNotContain("vote=prepared");

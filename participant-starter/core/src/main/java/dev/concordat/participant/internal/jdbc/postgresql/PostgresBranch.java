@@ -194,7 +194,14 @@ final class PostgresBranch implements OpenBranch {
         if (driver.state() == DriverView.State.IDLE) {
             throw context.onEndedExternally();
         }
-        prepare.prepare(connection, gid, lockTimeoutSql(), context);
+        // The server enforces the timeout here, but the fence row of a repeated request would wait for all of it.
+        statementWait.markApplicationTimeout();
+        watchdog.add(statementWait);
+        try {
+            prepare.prepare(connection, gid, lockTimeoutSql(), statementWait, context);
+        } finally {
+            watchdog.remove(statementWait);
+        }
     }
 
     @Override

@@ -31,11 +31,14 @@ final class PostgresPrepare {
     }
 
     /** {@code lockTimeoutSql} is the statement that limits the lock wait of PREPARE. */
-    void prepare(Connection connection, Gid gid, String lockTimeoutSql, OpenBranch.VoteContext context)
+    void prepare(
+            Connection connection, Gid gid, String lockTimeoutSql, StatementWait wait, OpenBranch.VoteContext context)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
             context.prepare(
-                    gid, () -> execute(statement, PrepareBatch.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
+                    gid,
+                    () -> executeWatched(
+                            statement, PrepareBatch.sql(gid, lockTimeoutSql, fence.get(), roleResetSql()), wait));
             if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !context.isPrepared(gid)) {
                 throw PostgresRefusals.notReplicated(start.key());
             }
@@ -70,6 +73,21 @@ final class PostgresPrepare {
         }
         prepared.rollBack(gid.format(), null);
         context.onTrialPrepareRolledBack(gid);
+    }
+
+    private static void executeWatched(Statement statement, String sql, StatementWait wait) throws SQLException {
+        wait.beforeStatement(statement);
+        try {
+            execute(statement, sql);
+        } catch (SQLException e) {
+            Exception translated = wait.translateFailure(e);
+            if (translated instanceof RuntimeException refusal) {
+                throw refusal;
+            }
+            throw (SQLException) translated;
+        } finally {
+            wait.afterStatement();
+        }
     }
 
     private static void execute(Statement statement, String sql) throws SQLException {

@@ -82,7 +82,7 @@ final class PostgresReadOnlySession implements ReadOnlySession {
         Sql.execute(connection, "begin");
         return () -> {
             try {
-                if (driver.state() == DriverView.State.OPEN && !GuardedCommit.commit(connection, driver)) {
+                if (driver.state() == DriverView.State.OPEN && !ReadOnlyCommit.commit(connection, driver)) {
                     throw new SQLException(
                             "The statement has written in a read-only transaction", SqlStates.READ_ONLY_TRANSACTION);
                 }

@@ -166,6 +166,13 @@ final class StatementWait {
                     e);
         }
         CancelReason.OwnBranch ownBranch = (CancelReason.OwnBranch) reason;
+        if (ownBranch.holder().equals(key)) {
+            return new BranchRefusedException(
+                    key.transaction(),
+                    "an earlier execution of this call has already prepared branch " + key.branch()
+                            + ". Let interceptors and proxies retry only errors",
+                    e);
+        }
         return new BranchRefusedException(
                 key.transaction(),
                 "branch " + key.branch() + " waits for " + ownBranch.lockDescription() + ", which branch "
