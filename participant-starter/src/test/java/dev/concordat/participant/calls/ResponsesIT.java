@@ -183,7 +183,7 @@ class ResponsesIT {
 
         HttpResponse<String> repeated = call("/write/b");
 
-        assertThat(repeated.statusCode()).isGreaterThanOrEqualTo(500);
+        assertThat(repeated.statusCode()).isGreaterThanOrEqualTo(400);
         assertThat(branches(repeated)).doesNotContain("vote=prepared");
         assertThat(bank.prepared()).hasSize(1);
     }

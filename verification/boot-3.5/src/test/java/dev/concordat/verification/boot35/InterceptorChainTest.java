@@ -1,11 +1,13 @@
 package dev.concordat.verification.boot35;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.DeferredResponse;
+import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.protocol.BranchRequest;
@@ -13,6 +15,7 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
+import io.micrometer.observation.ObservationRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +54,8 @@ class InterceptorChainTest {
     void eachAttemptOfAnOuterInterceptorHasItsOwnBranch() {
         ClientHttpRequestInterceptor twice = (request, body, execution) -> {
             execution.execute(request, body).close();
-            return execution.execute(request, new byte[] {2});
+            return execution.execute(
+                    new MockClientHttpRequest(HttpMethod.POST, URI.create("http://hotel/suites")), body);
         };
 
         post("/rooms", twice, propagation);
@@ -71,6 +75,29 @@ class InterceptorChainTest {
 
         assertThat(seen).containsExactly("/moved", "/rooms");
         assertThat(committedBranches()).containsExactly("1", "2");
+    }
+
+    @Test
+    void aBeansFailureAbortsWithoutAnObservation() {
+        RestClient client = (RestClient) new RestClientBeanPostProcessor(() -> propagation)
+                .postProcessAfterInitialization(
+                        RestClient.builder()
+                                .requestFactory((address, method) -> hotel(method, address))
+                                .build(),
+                        "client");
+        RestClient.ResponseSpec rejected = client.mutate()
+                .observationRegistry(ObservationRegistry.NOOP)
+                .build()
+                .post()
+                .uri("http://hotel/rooms")
+                .retrieve()
+                .onStatus(status -> true, (request, response) -> {
+                    throw new IllegalStateException("rejected");
+                });
+
+        assertThatThrownBy(rejected::toBodilessEntity).hasMessage("rejected");
+
+        assertThat(registry.rollbackCause()).isPresent();
     }
 
     private static void post(String path, ClientHttpRequestInterceptor... interceptors) {
