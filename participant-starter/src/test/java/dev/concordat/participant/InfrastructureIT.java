@@ -11,6 +11,7 @@ import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RateLimits;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -106,7 +107,8 @@ class InfrastructureIT {
         TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
         for (String call : new String[] {"1", "2"}) {
             BranchRegistry registry = BranchRegistry.ofCall(new BranchId(call), new ParticipantName("app"));
-            BranchScope.Binding binding = new BranchScope(id, registry, Duration.ofMinutes(1), System::nanoTime).bind();
+            BranchScope.Binding binding = TestDefaults.scope(id, registry, Duration.ofMinutes(1), System::nanoTime)
+                    .bind();
             try {
                 S session = requireNonNull(sessions.findById(created.getId()));
                 session.setAttribute("calls", session.getAttributeOrDefault("calls", "") + call);

@@ -12,6 +12,7 @@ import dev.concordat.participant.shop.RefreshableScope;
 import dev.concordat.participant.shop.RunningShop;
 import dev.concordat.participant.shop.Tenants;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -99,8 +100,9 @@ class SeveralDatabasesIT {
 
     /** Returns the branch list of a global transaction, as names and votes. */
     private static List<String> inScope(TransactionId transaction, BranchRegistry registry, Runnable work) {
-        BranchScope.Binding binding =
-                new BranchScope(transaction, registry, Duration.ofSeconds(60), System::nanoTime).bind();
+        BranchScope.Binding binding = TestDefaults.scope(
+                        transaction, registry, Duration.ofSeconds(60), System::nanoTime)
+                .bind();
         try {
             work.run();
         } finally {

@@ -15,10 +15,6 @@ public record Active(
         Timeline timeline,
         @Nullable Turn storedTurn) implements GlobalTransaction {
 
-    public Active(Header header, Branches branches, Timeline timeline) {
-        this(header, branches, timeline, null);
-    }
-
     public Active {
         if (header.deadline() == null) {
             throw new IllegalArgumentException("I8: an active transaction has a deadline (R5)");
@@ -26,7 +22,8 @@ public record Active(
     }
 
     static Active begin(Header header, LogTime now) {
-        return new Active(header, Branches.NONE, Timeline.EMPTY.plus(now, TransactionEvent.Kind.BEGUN, header.name()));
+        return new Active(
+                header, Branches.NONE, Timeline.EMPTY.plus(now, TransactionEvent.Kind.BEGUN, header.name()), null);
     }
 
     @Override

@@ -30,19 +30,9 @@ public record BranchSpec(
         }
     }
 
-    /** Creates a branch that is not a step. */
-    public BranchSpec(
-            BranchId branch,
-            ParticipantName participant,
-            @Nullable String callback,
-            @Nullable Vote vote,
-            @Nullable String instance) {
-        this(branch, participant, callback, vote, instance, false);
-    }
-
     /** Creates a branch that is not held: any instance of its participant, or its own callback URL, can handle it. */
     public BranchSpec(BranchId branch, ParticipantName participant, @Nullable String callback, @Nullable Vote vote) {
-        this(branch, participant, callback, vote, null);
+        this(branch, participant, callback, vote, null, false);
     }
 
     public BranchSpec withVote(Vote newVote) {

@@ -39,19 +39,11 @@ public sealed interface Command {
         public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner) {
             this(id, name, timeout, owner, false);
         }
-
-        public Begin(TransactionId id, @Nullable String name, Duration timeout) {
-            this(id, name, timeout, null);
-        }
     }
 
     /** Adds a branch, or adds a vote to a branch. */
     record Enlist(
-            TransactionId id, BranchSpec branch, @Nullable String owner) implements OfTransaction {
-        public Enlist(TransactionId id, BranchSpec branch) {
-            this(id, branch, null);
-        }
-    }
+            TransactionId id, BranchSpec branch, @Nullable String owner) implements OfTransaction {}
 
     /**
      * Ends a saga's turn and adds the votes of its branches, or skips a turn that has not started.
@@ -98,11 +90,7 @@ public sealed interface Command {
             @Nullable TraceParent trace)
             implements OfTransaction {
         public DecideCommit(TransactionId id, List<BranchSpec> branches) {
-            this(id, branches, null);
-        }
-
-        public DecideCommit(TransactionId id, List<BranchSpec> branches, @Nullable String owner) {
-            this(id, branches, owner, null, null);
+            this(id, branches, null, null, null);
         }
 
         public DecideCommit {
@@ -131,16 +119,7 @@ public sealed interface Command {
             @Nullable TraceParent trace)
             implements OfTransaction {
         public DecideAbort(TransactionId id, AbortReason reason, @Nullable String text, List<BranchSpec> branches) {
-            this(id, reason, text, branches, null);
-        }
-
-        public DecideAbort(
-                TransactionId id,
-                AbortReason reason,
-                @Nullable String text,
-                List<BranchSpec> branches,
-                @Nullable String owner) {
-            this(id, reason, text, branches, owner, null, null);
+            this(id, reason, text, branches, null, null, null);
         }
 
         public DecideAbort {
@@ -173,11 +152,7 @@ public sealed interface Command {
      *
      * @param operator the operator's name, or null if the entry has none
      */
-    record Retry(TransactionId id, @Nullable String operator) implements OfTransaction, OfOperator {
-        public Retry(TransactionId id) {
-            this(id, null);
-        }
-    }
+    record Retry(TransactionId id, @Nullable String operator) implements OfTransaction, OfOperator {}
 
     /** Records an operator's manual resolution of a branch. */
     record Resolve(TransactionId id, BranchId branch, Resolution resolution) implements OfTransaction, OfOperator {}

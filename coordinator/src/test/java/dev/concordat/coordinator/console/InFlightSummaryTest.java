@@ -115,7 +115,7 @@ class InFlightSummaryTest {
 
     @Test
     void countsAnUndecidedTransactionWellPastItsDeadline() {
-        apply(new Command.Begin(id(), "transfer", Duration.ofSeconds(10)));
+        apply(new Command.Begin(id(), "transfer", Duration.ofSeconds(10), null));
 
         assertThat(InFlightSummary.of(state, START.plusSeconds(15)).stuck().undecided())
                 .isZero();

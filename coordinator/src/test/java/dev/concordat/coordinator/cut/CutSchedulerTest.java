@@ -94,8 +94,8 @@ class CutSchedulerTest implements CutEnvironment {
     @Test
     void gateHoldsOnlyCommitsOfTheNamedDatabasesIncludingEnlistedOnes() {
         apply(register("b", "i1", "d2"));
-        apply(new Command.Begin(commit(2).id(), null, CutFixtures.TIMEOUT));
-        apply(new Command.Enlist(commit(2).id(), branch("1", "a")));
+        apply(new Command.Begin(commit(2).id(), null, CutFixtures.TIMEOUT, null));
+        apply(new Command.Enlist(commit(2).id(), branch("1", "a"), null));
         var unused = take("a");
         advance(1);
         CompletableFuture<Boolean> enlisted = append(commit(2));

@@ -41,7 +41,7 @@ class DeadlineWatchTest {
 
     @BeforeEach
     void beginTransaction() {
-        state = Protocol.apply(state, new Command.Begin(ID, null, Duration.ofSeconds(1)), new LogTime(START))
+        state = Protocol.apply(state, new Command.Begin(ID, null, Duration.ofSeconds(1), null), new LogTime(START))
                 .state();
     }
 

@@ -139,7 +139,7 @@ final class DeadlockRun {
             Command.Locking request = new Command.Locking(
                     ++numbers,
                     new LockOperation.AcquireForTransaction(
-                            new Command.Begin(contender.id, null, NEVER),
+                            new Command.Begin(contender.id, null, NEVER, null),
                             List.of(new LockName("lock-" + random.nextInt(2))),
                             NEVER));
             contender.locking = request;

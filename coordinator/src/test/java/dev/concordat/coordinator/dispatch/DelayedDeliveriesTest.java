@@ -136,7 +136,7 @@ class DelayedDeliveriesTest {
         apply(new Command.Locking(
                 1,
                 new LockOperation.AcquireForTransaction(
-                        new Command.Begin(id, null, Duration.ofMinutes(1)),
+                        new Command.Begin(id, null, Duration.ofMinutes(1), null),
                         List.of(new LockName("account")),
                         Duration.ZERO)));
 

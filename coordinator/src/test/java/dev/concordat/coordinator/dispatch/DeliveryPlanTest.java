@@ -226,7 +226,7 @@ class DeliveryPlanTest {
             loadAll();
             assertThat(next()).isEmpty();
 
-            core.apply(new Command.Retry(id));
+            core.apply(new Command.Retry(id, null));
             core.applied().outstanding().forEach(delivery -> plan.deliverNow(delivery, core.now));
 
             assertThat(next()).hasSize(1);
@@ -237,7 +237,7 @@ class DeliveryPlanTest {
             List<DeliveryPlan.Report> inFlight = plan.onCallCompleted(deliveryCall, response("hazard"), core.now);
             plan.deliverNow(deliveryCall.deliveries().getFirst(), core.now);
             inFlight.forEach(DeliveryPlanTest.this::submit);
-            core.apply(new Command.Retry(id));
+            core.apply(new Command.Retry(id, null));
 
             assertThat(next()).hasSize(1);
         }

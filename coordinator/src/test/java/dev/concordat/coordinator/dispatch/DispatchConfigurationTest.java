@@ -68,8 +68,8 @@ class DispatchConfigurationTest {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.returning("prepared"));
         VotingRound round = configuration.votingRound(core, gateway, circuitBreakers, DispatchSettings.DEFAULT, clock);
         TransactionId id = core.id();
-        core.apply(new Command.Begin(id, null, Duration.ofMinutes(1)));
-        core.apply(new Command.Enlist(id, at("1", "bank-a", null, null)));
+        core.apply(new Command.Begin(id, null, Duration.ofMinutes(1), null));
+        core.apply(new Command.Enlist(id, at("1", "bank-a", null, null), null));
 
         RoundResult result = round.requestVotes(
                 id,

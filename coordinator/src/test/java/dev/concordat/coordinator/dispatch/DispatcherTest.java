@@ -80,8 +80,8 @@ class DispatcherTest {
     void nothingIsSentBeforeADecisionIsApplied() {
         dispatcher.onLeaderReady(core.applied());
         TransactionId id = core.id();
-        core.apply(new Command.Begin(id, null, Duration.ofMinutes(1)));
-        core.apply(new Command.Enlist(id, prepared("1", "bank-a")));
+        core.apply(new Command.Begin(id, null, Duration.ofMinutes(1), null));
+        core.apply(new Command.Enlist(id, prepared("1", "bank-a"), null));
         core.commit(prepared("1", "bank-b"));
         await().atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
         assertThat(gateway.sent).extracting(ParticipantCall::address).containsExactly("http://localhost:2");

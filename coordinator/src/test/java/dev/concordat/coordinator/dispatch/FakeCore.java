@@ -102,7 +102,7 @@ final class FakeCore implements Proposer, StateView {
     }
 
     static BranchSpec held(String branch, String participant, String instance, @Nullable Vote vote) {
-        return new BranchSpec(new BranchId(branch), new ParticipantName(participant), null, vote, instance);
+        return new BranchSpec(new BranchId(branch), new ParticipantName(participant), null, vote, instance, false);
     }
 
     static BranchSpec at(String branch, String participant, @Nullable String callback, @Nullable Vote vote) {

@@ -270,13 +270,13 @@ class PrepareRoundTest {
 
     private RoundResult requestVotes(Duration timeout, String... branches) {
         TransactionId id = core.id();
-        core.apply(new Command.Begin(id, null, Duration.ofMinutes(10)));
+        core.apply(new Command.Begin(id, null, Duration.ofMinutes(10), null));
         for (String branch : branches) {
             List<String> parts = List.of(branch.split(":", -1));
             BranchSpec spec = parts.size() == 2
                     ? at(parts.get(0), parts.get(1), null, null)
                     : held(parts.get(0), parts.get(1), parts.get(2), null);
-            core.apply(new Command.Enlist(id, spec));
+            core.apply(new Command.Enlist(id, spec, null));
         }
         List<Branch> known = Objects.requireNonNull(core.applied().table().find(id))
                 .branches()

@@ -241,7 +241,7 @@ class HistoryIT {
     void purgeDropsWholeDaysButKeepsLateFinishingTransactions() throws SQLException {
         TransactionId old = log.commit("bank-a");
         TransactionId late = log.newId();
-        log.apply(new Command.Begin(late, null, Duration.ofHours(1)));
+        log.apply(new Command.Begin(late, null, Duration.ofHours(1), null));
         log.advance(Duration.ofDays(3));
         TransactionId lost = log.commit("bank-a");
         // Begun three days ago, and aborted just now because its deadline has passed.

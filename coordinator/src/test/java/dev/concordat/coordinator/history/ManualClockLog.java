@@ -88,7 +88,7 @@ final class ManualClockLog {
 
     TransactionId commitNamed(String name, String... participants) {
         TransactionId id = newId();
-        apply(new Command.Begin(id, name, Duration.ofMinutes(1)));
+        apply(new Command.Begin(id, name, Duration.ofMinutes(1), null));
         return commit(id, participants);
     }
 

@@ -125,9 +125,9 @@ class EntryCodecTest {
 
     @Test
     void heldBranchIsNotWrittenBelowItsFeatureLevel() {
-        BranchSpec held = new BranchSpec(new BranchId("1"), new ParticipantName("clinic"), null, null, "i-7");
+        BranchSpec held = new BranchSpec(new BranchId("1"), new ParticipantName("clinic"), null, null, "i-7", false);
         for (Command command : List.of(
-                new Command.Enlist(Samples.id(1), held),
+                new Command.Enlist(Samples.id(1), held, null),
                 new Command.DecideCommit(Samples.id(1), List.of(held)),
                 new Command.DecideAbort(Samples.id(1), AbortReason.REQUESTED, null, List.of(held)))) {
             LogEntry first = new LogEntry("n1", 1, 1, 1, LogTime.ZERO, List.of(command));

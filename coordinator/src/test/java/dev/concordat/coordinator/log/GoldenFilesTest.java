@@ -55,9 +55,9 @@ class GoldenFilesTest {
             new Command.Register(BANK, "bank-a-1", "http://127.0.0.1:9001/concordat", Duration.ofSeconds(30)),
             new Command.Register(BANK, "bank-a-2", "http://127.0.0.1:9002/concordat", Duration.ofMillis(30_500)),
             new Command.Deregister(BANK, "bank-a-2"),
-            new Command.Begin(id(1), "order-42", Duration.ofSeconds(60)),
-            new Command.Enlist(id(1), branch("1", "http://127.0.0.1:9100", null)),
-            new Command.Begin(id(2), null, Duration.ofSeconds(60)),
+            new Command.Begin(id(1), "order-42", Duration.ofSeconds(60), null),
+            new Command.Enlist(id(1), branch("1", "http://127.0.0.1:9100", null), null),
+            new Command.Begin(id(2), null, Duration.ofSeconds(60), null),
             new Command.DecideCommit(
                     id(3), List.of(branch("1", null, Vote.PREPARED), branch("2", null, Vote.READ_ONLY))),
             new Command.ReportFailure(id(3), new BranchId("1"), "connection refused", new LogTime(MILLIS + 500)),
@@ -69,7 +69,7 @@ class GoldenFilesTest {
             new Command.Acknowledge(id(4), new BranchId("1")),
             new Command.DecideCommit(id(5), List.of(branch("1", null, Vote.PREPARED))),
             new Command.ReportHazard(id(5), new BranchId("1"), "not found, no fence row"),
-            new Command.Retry(id(5)),
+            new Command.Retry(id(5), null),
             new Command.ReportHazard(id(5), new BranchId("1"), null),
             new Command.Resolve(
                     id(5),
@@ -86,7 +86,7 @@ class GoldenFilesTest {
     private static final LogEntry ENTRY = new LogEntry("n1", -2L, 7, 1, new LogTime(MILLIS), COMMANDS);
 
     private static BranchSpec held(String name, @Nullable Vote vote) {
-        return new BranchSpec(new BranchId(name), BANK, null, vote, "bank-a-1");
+        return new BranchSpec(new BranchId(name), BANK, null, vote, "bank-a-1", false);
     }
 
     private static final LogEntry ENTRY_OF_LEVEL_2 = new LogEntry(
@@ -96,8 +96,8 @@ class GoldenFilesTest {
             2,
             new LogTime(MILLIS),
             List.of(
-                    new Command.Begin(id(1), null, Duration.ofSeconds(60)),
-                    new Command.Enlist(id(1), held("1", null)),
+                    new Command.Begin(id(1), null, Duration.ofSeconds(60), null),
+                    new Command.Enlist(id(1), held("1", null), null),
                     new Command.DecideCommit(
                             id(2), List.of(held("1", Vote.PREPARED), branch("2", null, Vote.READ_ONLY))),
                     new Command.DecideAbort(id(3), AbortReason.REQUESTED, null, List.of(held("1", null)))));
@@ -111,9 +111,9 @@ class GoldenFilesTest {
             List.of(
                     new Command.Begin(id(1), null, Duration.ofSeconds(60), "shop"),
                     new Command.Enlist(id(1), branch("1", null, null), "shop"),
-                    new Command.DecideCommit(id(2), List.of(branch("1", null, Vote.PREPARED)), "shop"),
+                    new Command.DecideCommit(id(2), List.of(branch("1", null, Vote.PREPARED)), "shop", null, null),
                     new Command.DecideAbort(
-                            id(3), AbortReason.REQUESTED, null, List.of(branch("1", null, null)), "shop"),
+                            id(3), AbortReason.REQUESTED, null, List.of(branch("1", null, null)), "shop", null, null),
                     new Command.Retry(id(2), "alice"),
                     new Command.RecordAction("alice", "remove-member", "n3", "its machine is gone"),
                     new Command.DecideCommit(id(4), List.of(), null, "alice", null),
@@ -139,7 +139,7 @@ class GoldenFilesTest {
     }
 
     private static final LogEntry OF_ANOTHER_NODE = new LogEntry(
-            "n3", 5, 11, 3, new LogTime(MILLIS), List.of(new Command.Begin(id(7), null, Duration.ofSeconds(60))));
+            "n3", 5, 11, 3, new LogTime(MILLIS), List.of(new Command.Begin(id(7), null, Duration.ofSeconds(60), null)));
 
     private static final LogEntry JOINT_ENTRY = new LogEntry(
             "n1",
@@ -147,7 +147,7 @@ class GoldenFilesTest {
             10,
             4,
             new LogTime(MILLIS),
-            List.of(new Command.Begin(id(6), null, Duration.ofSeconds(60))),
+            List.of(new Command.Begin(id(6), null, Duration.ofSeconds(60), null)),
             List.of(OF_ANOTHER_NODE));
 
     @Test
@@ -270,7 +270,9 @@ class GoldenFilesTest {
             state = apply(state, new Command.Acknowledge(id(i), new BranchId("1")), 10 + i);
         }
         state = apply(
-                state, new Command.DecideAbort(id(3), AbortReason.PREPARE_TIMEOUT, "text", List.of(), "alice"), 20);
+                state,
+                new Command.DecideAbort(id(3), AbortReason.PREPARE_TIMEOUT, "text", List.of(), "alice", null, null),
+                20);
         state = apply(state, new Command.AdvanceTime(), Duration.ofMinutes(31).toMillis());
         return apply(state, new Command.DecideAbort(id(4), AbortReason.REQUESTED, null, List.of()), 0);
     }

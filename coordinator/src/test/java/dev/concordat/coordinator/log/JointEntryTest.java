@@ -41,6 +41,6 @@ class JointEntryTest {
     }
 
     private static List<Command> begin(int number) {
-        return List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(30)));
+        return List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(30), null));
     }
 }

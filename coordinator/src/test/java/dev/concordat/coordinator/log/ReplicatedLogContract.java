@@ -158,7 +158,7 @@ public abstract class ReplicatedLogContract {
         String name = "x".repeat(EntryCodec.MAX_BYTES / 10);
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < 11; i++) {
-            commands.add(new Command.Begin(Samples.id(20 + i), name, Duration.ofSeconds(60)));
+            commands.add(new Command.Begin(Samples.id(20 + i), name, Duration.ofSeconds(60), null));
         }
 
         assertRefused(log().append(commands), LogRefusedException.Reason.TOO_LARGE);
@@ -226,7 +226,7 @@ public abstract class ReplicatedLogContract {
     }
 
     protected static Command begin(TransactionId id) {
-        return new Command.Begin(id, null, Duration.ofSeconds(60));
+        return new Command.Begin(id, null, Duration.ofSeconds(60), null);
     }
 
     /** Returns the result, or throws the log's own exception. */

@@ -52,7 +52,7 @@ class SagaGoldenFilesTest {
 
     private static Command step(TransactionId id, String branch) {
         return new Command.Enlist(
-                id, new BranchSpec(new BranchId(branch), new ParticipantName("hotels"), null, null, null, true));
+                id, new BranchSpec(new BranchId(branch), new ParticipantName("hotels"), null, null, null, true), null);
     }
 
     @Test

@@ -129,7 +129,7 @@ public final class Samples {
         @Nullable String callback = random.nextBoolean() ? null : "http://callback/" + random.nextInt(3);
         @Nullable Vote vote = random.nextBoolean() ? null : pick(random, Vote.values());
         @Nullable String instance = callback != null || random.nextBoolean() ? null : "i" + random.nextInt(3);
-        return new BranchSpec(branchId(random), participant(random), callback, vote, instance);
+        return new BranchSpec(branchId(random), participant(random), callback, vote, instance, false);
     }
 
     private static List<BranchSpec> branches(RandomGenerator random, boolean refused) {

@@ -234,7 +234,7 @@ class ConsoleTest {
                 .append(List.of(new Command.Locking(
                         1,
                         new LockOperation.AcquireForTransaction(
-                                new Command.Begin(waiter, null, Duration.ofHours(1)),
+                                new Command.Begin(waiter, null, Duration.ofHours(1), null),
                                 List.of(new LockName("customer:7")),
                                 Duration.ofHours(1)))));
         try (View view = browser.open(VIEWER, device("desk"))) {

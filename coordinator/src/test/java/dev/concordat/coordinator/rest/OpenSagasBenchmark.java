@@ -85,13 +85,14 @@ class OpenSagasBenchmark {
                         null,
                         null,
                         true);
-                batch.add(new Command.Enlist(id, step));
-                batch.add(new Command.Enlist(id, step.withVote(Vote.PREPARED)));
+                batch.add(new Command.Enlist(id, step, null));
+                batch.add(new Command.Enlist(id, step.withVote(Vote.PREPARED), null));
             }
             batch.add(new Command.Enlist(
                     id,
                     new BranchSpec(
-                            new BranchId("s1"), new ParticipantName("trips"), null, Vote.READ_ONLY, id.value())));
+                            new BranchId("s1"), new ParticipantName("trips"), null, Vote.READ_ONLY, id.value(), false),
+                    null));
             if (saga % 100 == 0) {
                 node.log().append(List.copyOf(batch)).join();
                 batch.clear();

@@ -184,7 +184,7 @@ final class RunningNode implements AutoCloseable {
         return new Command.Locking(
                 random.nextLong(),
                 new LockOperation.AcquireForTransaction(
-                        new Command.Begin(id, null, hour), List.of(new LockName(name)), hour));
+                        new Command.Begin(id, null, hour, null), List.of(new LockName(name)), hour));
     }
 
     Response get(String path, String... headers) {

@@ -46,11 +46,11 @@ class CommitPlanTest {
     }
 
     private static Command begin(Duration timeout) {
-        return new Command.Begin(ID, null, timeout);
+        return new Command.Begin(ID, null, timeout, null);
     }
 
     private static Command enlist(BranchSpec branch) {
-        return new Command.Enlist(ID, branch);
+        return new Command.Enlist(ID, branch, null);
     }
 
     private static Step.Apply commit(BranchSpec... branches) {

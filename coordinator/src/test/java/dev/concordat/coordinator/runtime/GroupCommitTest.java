@@ -239,7 +239,7 @@ class GroupCommitTest {
         submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT);
         CompletableFuture<Reply> finishing = commits.submit(new Command.AdvanceTime());
         CompletableFuture<Reply> beginning =
-                commits.submit(new Command.Begin(Samples.id(1), null, Duration.ofSeconds(9)));
+                commits.submit(new Command.Begin(Samples.id(1), null, Duration.ofSeconds(9), null));
 
         log.finishAll();
 
@@ -254,7 +254,7 @@ class GroupCommitTest {
         CompletableFuture<Reply> ending = commits.submit(new Command.DecideCommit(SlowLog.BEGUN, List.of()));
         CompletableFuture<Reply> whole = commits.submit(new Command.DecideCommit(Samples.id(2), List.of()));
         CompletableFuture<Reply> beginning =
-                commits.submit(new Command.Begin(Samples.id(3), null, Duration.ofSeconds(9)));
+                commits.submit(new Command.Begin(Samples.id(3), null, Duration.ofSeconds(9), null));
 
         log.finishAll();
 
@@ -269,7 +269,7 @@ class GroupCommitTest {
         submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT);
         CompletableFuture<Reply> ending = commits.submit(new Command.DecideCommit(SlowLog.BEGUN, List.of()));
         CompletableFuture<Reply> beginning =
-                commits.submit(new Command.Begin(Samples.id(3), null, Duration.ofSeconds(9)));
+                commits.submit(new Command.Begin(Samples.id(3), null, Duration.ofSeconds(9), null));
         CompletableFuture<Reply> finishing = commits.submit(new Command.AdvanceTime());
 
         log.finishAll();
@@ -333,7 +333,7 @@ class GroupCommitTest {
 
         SlowLog() {
             Replica replica = new Replica("n1", 1, List.of());
-            Command begin = new Command.Begin(BEGUN, null, Duration.ofMinutes(1));
+            Command begin = new Command.Begin(BEGUN, null, Duration.ofMinutes(1), null);
             replica.apply(1, new LogEntry("n1", 1, 1, 1, new LogTime(BEGUN.createdAtMillis()), List.of(begin)));
             state = replica.applied().state();
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LevelGateTest {
 
     private static final BranchSpec HELD =
-            new BranchSpec(new BranchId("1"), new ParticipantName("clinic"), null, null, "i-7");
+            new BranchSpec(new BranchId("1"), new ParticipantName("clinic"), null, null, "i-7", false);
 
     private final RuntimeFixture fixture = new RuntimeFixture();
     private final TransactionId id = fixture.id();
@@ -59,7 +59,7 @@ class LevelGateTest {
 
     @Test
     void branchWithoutAnInstanceNeedsNoLevel() {
-        BranchSpec plain = new BranchSpec(HELD.branch(), HELD.participant(), null, null, null);
+        BranchSpec plain = new BranchSpec(HELD.branch(), HELD.participant(), null, null);
 
         assertThat(RuntimeFixture.decided(fixture.commit(id, plain)).branches().all())
                 .hasSize(1);

@@ -136,7 +136,7 @@ final class SimulatedInitiator {
             call(0);
             return;
         }
-        Command.Begin begin = new Command.Begin(id, null, Duration.ofMillis(timeout));
+        Command.Begin begin = new Command.Begin(id, null, Duration.ofMillis(timeout), null);
         if (context.locks) {
             lock(begin);
             return;
@@ -345,7 +345,7 @@ final class SimulatedInitiator {
         works &= item != null;
         BranchId named = item == null ? branch : item.branch();
         BranchSpec spec = new BranchSpec(
-                named, context.services[service].name, null, null, item == null ? null : item.instance());
+                named, context.services[service].name, null, null, item == null ? null : item.instance(), false);
         if (!given.contains(named)) {
             given.add(named);
         }
@@ -356,7 +356,7 @@ final class SimulatedInitiator {
             return;
         }
         enlisted.add(spec);
-        send((node, reply) -> node.apply(new Command.Enlist(id, spec), reply), result -> {
+        send((node, reply) -> node.apply(new Command.Enlist(id, spec, null), reply), result -> {
             works &= result.value() instanceof Reply.Accepted;
             heldCall(works ? step + 1 : heldCalls);
         });
@@ -396,7 +396,7 @@ final class SimulatedInitiator {
             call(service + 1);
             return;
         }
-        send((node, reply) -> node.apply(new Command.Enlist(id, spec), reply), result -> {
+        send((node, reply) -> node.apply(new Command.Enlist(id, spec, null), reply), result -> {
             works &= result.value() instanceof Reply.Accepted;
             call(service + 1);
         });
@@ -632,7 +632,7 @@ final class SimulatedInitiator {
     void enlistFromElsewhere() {
         if (isBegun()) {
             BranchSpec stray = new BranchSpec(new BranchId("9"), SimulatedService.nameOf(0), null, null);
-            sendFromOtherClient((node, reply) -> node.apply(new Command.Enlist(id, stray), reply), result -> {});
+            sendFromOtherClient((node, reply) -> node.apply(new Command.Enlist(id, stray, null), reply), result -> {});
         }
     }
 

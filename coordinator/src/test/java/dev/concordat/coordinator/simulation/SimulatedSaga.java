@@ -113,7 +113,7 @@ final class SimulatedSaga {
                 isLong || !simulation.fault(4)));
         call.cancelFails = call.spec.step() && simulation.fault(8);
         calls.add(call);
-        request(new Command.Enlist(id, call.spec), () -> {
+        request(new Command.Enlist(id, call.spec, null), () -> {
             simulation.send(() -> runTry(call));
             simulation.events.after(isLong && simulation.fault(4) ? 6_000 : 100, () -> {
                 call.succeeded = call.row == Row.TRIED && !simulation.fault(8);
@@ -204,7 +204,7 @@ final class SimulatedSaga {
     private void repair(Call call) {
         call.cancelFails = false;
         if (simulation.random.nextBoolean()) {
-            request(new Command.Retry(id), () -> simulation.reached.add(Goal.RETRIED));
+            request(new Command.Retry(id, null), () -> simulation.reached.add(Goal.RETRIED));
         } else {
             call.row = Row.CANCELLED;
             Resolution undone = new Resolution(Resolution.VerifiedOutcome.ABORTED, "undone manually", "alice");

@@ -115,7 +115,9 @@ final class SimulatedTurns {
 
     private Command marker(String branch, @Nullable String claim) {
         return new Command.Enlist(
-                id, new BranchSpec(new BranchId(branch), new ParticipantName("agency"), null, Vote.READ_ONLY, claim));
+                id,
+                new BranchSpec(new BranchId(branch), new ParticipantName("agency"), null, Vote.READ_ONLY, claim, false),
+                null);
     }
 
     private static int count(Active saga, String prefix) {

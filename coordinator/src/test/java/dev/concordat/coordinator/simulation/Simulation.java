@@ -444,7 +444,7 @@ final class Simulation {
                 if (branch.state() == BranchState.HAZARD) {
                     if (context.oneIn(3)) {
                         context.cover(CoverageGoal.RETRIED_BY_OPERATOR);
-                        orders.add(new Command.Retry(id));
+                        orders.add(new Command.Retry(id, null));
                     } else {
                         orders.add(new Command.Resolve(id, branch.id(), found(id, branch)));
                     }

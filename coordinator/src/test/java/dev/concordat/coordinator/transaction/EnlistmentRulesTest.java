@@ -34,7 +34,7 @@ class EnlistmentRulesTest {
 
         @Test
         void boundsTheDeadlineByMaxLifetime() {
-            TestReplica replica = TestReplica.after(new Command.Begin(ID, null, Duration.ofDays(1)));
+            TestReplica replica = TestReplica.after(new Command.Begin(ID, null, Duration.ofDays(1), null));
 
             assertThat(((Active) replica.transaction()).deadline())
                     .isEqualTo(TransactionFixtures.START.plus(Policy.DEFAULT.maxLifetime()));
@@ -44,7 +44,7 @@ class EnlistmentRulesTest {
         void beginIsIdempotentAndKeepsTheFirstDeadline() {
             TestReplica replica = TestReplica.after(begin());
 
-            assertThat(replica.apply(new Command.Begin(ID, "other", Duration.ofMinutes(9))))
+            assertThat(replica.apply(new Command.Begin(ID, "other", Duration.ofMinutes(9), null)))
                     .isEqualTo(new Reply.Accepted(replica.transaction(), false));
             assertThat(((Active) replica.transaction()).deadline())
                     .isEqualTo(TransactionFixtures.START.plus(TransactionFixtures.TIMEOUT));
@@ -59,7 +59,7 @@ class EnlistmentRulesTest {
 
         @Test
         void activeTransactionRequiresADeadline() {
-            assertThatThrownBy(() -> new Active(Header.withoutBegin(ID, null), Branches.NONE, Timeline.EMPTY))
+            assertThatThrownBy(() -> new Active(Header.withoutBegin(ID, null), Branches.NONE, Timeline.EMPTY, null))
                     .hasMessageContaining("I8");
         }
     }
@@ -129,12 +129,12 @@ class EnlistmentRulesTest {
         @Test
         void heldBranchCannotHaveACallbackUrl() {
             assertThatThrownBy(() -> new BranchSpec(
-                            new BranchId("1"), new ParticipantName("bank-1"), "http://localhost:1", null, "i-7"))
+                            new BranchId("1"), new ParticipantName("bank-1"), "http://localhost:1", null, "i-7", false))
                     .hasMessageContaining("I16");
         }
 
         private static BranchSpec heldBy(String instance, @Nullable Vote vote) {
-            return new BranchSpec(new BranchId("1"), new ParticipantName("bank-1"), null, vote, instance);
+            return new BranchSpec(new BranchId("1"), new ParticipantName("bank-1"), null, vote, instance, false);
         }
 
         @Test

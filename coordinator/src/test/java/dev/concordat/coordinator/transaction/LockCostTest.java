@@ -136,7 +136,7 @@ class LockCostTest {
         apply(new Command.Locking(
                 ++requests,
                 new LockOperation.AcquireForTransaction(
-                        new Command.Begin(id(transaction), null, MINUTE),
+                        new Command.Begin(id(transaction), null, MINUTE, null),
                         Stream.of(names).map(LockName::new).toList(),
                         MINUTE)));
     }

@@ -68,7 +68,8 @@ class LockOrderTest {
             case 2, 3 -> new Command.Locking(step - 1L - random.nextInt(20), new LockOperation.StopWaiting());
             default ->
                 new Command.Locking(
-                        step, new LockOperation.AcquireForTransaction(new Command.Begin(id, null, HOUR), names, HOUR));
+                        step,
+                        new LockOperation.AcquireForTransaction(new Command.Begin(id, null, HOUR, null), names, HOUR));
         };
     }
 

@@ -163,7 +163,7 @@ class LockRulesTest {
 
     private LockResult lock(int transaction, LockName... names) {
         return apply(new LockOperation.AcquireForTransaction(
-                new Command.Begin(id(transaction), null, MINUTE), List.of(names), MINUTE));
+                new Command.Begin(id(transaction), null, MINUTE, null), List.of(names), MINUTE));
     }
 
     private LockResult take(LockName name, String holder, Duration ttl) {

@@ -75,7 +75,7 @@ final class LockRun {
         return switch (random.nextInt(14)) {
             case 0, 1, 2 ->
                 locking(new LockOperation.AcquireForTransaction(
-                        new Command.Begin(transaction(), null, upTo(8_000)),
+                        new Command.Begin(transaction(), null, upTo(8_000), null),
                         random.nextBoolean() ? List.of(name) : List.of(name, name()),
                         maxWait()));
             case 3, 4 -> locking(new LockOperation.AcquireTimed(name, holder, upTo(3_000), maxWait()));

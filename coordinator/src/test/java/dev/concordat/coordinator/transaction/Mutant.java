@@ -79,7 +79,9 @@ public enum Mutant implements StateMachineVariant {
                     && late.decision() == Decision.ABORT) {
                 Header endless = new Header(active.id(), null, new LogTime(Long.MAX_VALUE), null);
                 Transition broken = super.apply(
-                        with(state, new Active(endless, active.branches(), active.timeline())), command, timestamp);
+                        with(state, new Active(endless, active.branches(), active.timeline(), null)),
+                        command,
+                        timestamp);
                 return broken.reply() instanceof Reply.Rejected ? step : broken;
             }
             return step;

@@ -69,10 +69,10 @@ final class RandomClients {
     private Command usual(TransactionId id) {
         int dice = random.nextInt(100);
         if (dice < 15) {
-            return new Command.Begin(id, null, Duration.ofSeconds(random.nextInt(1, 40)));
+            return new Command.Begin(id, null, Duration.ofSeconds(random.nextInt(1, 40)), null);
         }
         if (dice < 50) {
-            return new Command.Enlist(id, named(id, random.nextInt(3) > 0));
+            return new Command.Enlist(id, named(id, random.nextInt(3) > 0), null);
         }
         if (dice < 85) {
             return new Command.DecideCommit(
@@ -90,7 +90,7 @@ final class RandomClients {
         ParticipantName participant = new ParticipantName("p0");
         return switch (random.nextInt(11)) {
             case 0 -> new Command.AbortIfExpired(id);
-            case 1 -> new Command.Retry(id);
+            case 1 -> new Command.Retry(id, null);
             case 2 -> new Command.Resolve(id, name(), found());
             case 3 -> new Command.Register(participant, "i", "http://localhost", Duration.ofSeconds(15));
             case 4 -> new Command.Deregister(participant, "i");

@@ -212,7 +212,7 @@ final class RandomRun {
             append(new Command.AdvanceTime(), now);
             replicas.leader().expiredAt(now, 100).forEach(id -> append(new Command.AbortIfExpired(id), now));
             for (TransactionId id : List.copyOf(replicas.leader().table().unfinished())) {
-                append(new Command.Retry(id), now);
+                append(new Command.Retry(id, null), now);
             }
             for (Delivery delivery : replicas.leader().outstanding()) {
                 append(execute(delivery), now);

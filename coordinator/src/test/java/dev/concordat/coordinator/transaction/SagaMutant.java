@@ -80,6 +80,8 @@ public enum SagaMutant implements StateMachineVariant {
                 this == ORDERS_PREPARED_BRANCHES_LIKE_STEPS || (spec.step() && this != CANCELS_ALL_STEPS_CONCURRENTLY);
         Vote vote = this == CONFIRMS_A_FAILED_STEP ? Vote.PREPARED : spec.vote();
         return new Command.Enlist(
-                enlisted.id(), new BranchSpec(spec.branch(), spec.participant(), spec.callback(), vote, null, step));
+                enlisted.id(),
+                new BranchSpec(spec.branch(), spec.participant(), spec.callback(), vote, null, step),
+                null);
     }
 }

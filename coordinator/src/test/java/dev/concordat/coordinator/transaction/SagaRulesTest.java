@@ -144,7 +144,7 @@ class SagaRulesTest {
         replica.apply(new Command.Locking(
                 1,
                 new LockOperation.AcquireForTransaction(
-                        new Command.Begin(ID, null, TIMEOUT), List.of(new LockName("seat")), Duration.ZERO)));
+                        new Command.Begin(ID, null, TIMEOUT, null), List.of(new LockName("seat")), Duration.ZERO)));
         replica.apply(abort());
         replica.apply(acknowledge("2"));
         assertThat(replica.advance(MONTH).state().locks().isHolder(ID)).isTrue();

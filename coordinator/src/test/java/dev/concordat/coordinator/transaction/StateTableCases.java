@@ -97,7 +97,7 @@ final class StateTableCases {
                 new Command.Locking(
                         1,
                         new LockOperation.AcquireForTransaction(
-                                new Command.Begin(ID, null, TransactionFixtures.TIMEOUT),
+                                new Command.Begin(ID, null, TransactionFixtures.TIMEOUT, null),
                                 List.of(new LockName("a")),
                                 Duration.ZERO)));
         commands.put("Suspend: not a saga", new Command.Suspend(ID, 0, null, List.of(), null));

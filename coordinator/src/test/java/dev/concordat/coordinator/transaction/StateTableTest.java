@@ -100,10 +100,10 @@ class StateTableTest {
         for (TransactionId id : List.of(
                 TransactionFixtures.ID, TransactionFixtures.id(0, 1), TransactionFixtures.id((1L << 48) - 1, 1))) {
             for (Duration duration : List.of(SHORTEST, Duration.ZERO, LONGEST)) {
-                extreme.add(new Command.Begin(id, null, duration));
+                extreme.add(new Command.Begin(id, null, duration, null));
                 extreme.add(new Command.Register(bank, "b", "", duration));
             }
-            extreme.add(new Command.Enlist(id, TransactionFixtures.refused("7")));
+            extreme.add(new Command.Enlist(id, TransactionFixtures.refused("7"), null));
             extreme.add(new Command.DecideCommit(id, List.of(TransactionFixtures.manyPrepared(200))));
             extreme.add(new Command.DecideCommit(id, List.of()));
             extreme.add(new Command.DecideAbort(
@@ -113,7 +113,7 @@ class StateTableTest {
             extreme.add(new Command.ReportFailure(id, branch, "x".repeat(10_000), BEGINNING));
             extreme.add(new Command.ReportFailure(id, branch, "", END));
             extreme.add(new Command.AbortIfExpired(id));
-            extreme.add(new Command.Retry(id));
+            extreme.add(new Command.Retry(id, null));
             extreme.add(new Command.Acknowledge(id, branch));
         }
         extreme.add(new Command.AdoptPolicy(new Policy(Duration.ofMillis(1), Duration.ofMillis(1))));

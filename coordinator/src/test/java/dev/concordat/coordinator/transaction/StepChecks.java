@@ -123,15 +123,15 @@ public final class StepChecks {
     private static List<Command> queriesFor(Finished existing) {
         TransactionId id = existing.id();
         List<Command> queries = new ArrayList<>();
-        queries.add(new Command.Begin(id, null, Duration.ofSeconds(1)));
-        queries.add(new Command.Enlist(id, STRANGER));
+        queries.add(new Command.Begin(id, null, Duration.ofSeconds(1), null));
+        queries.add(new Command.Enlist(id, STRANGER, null));
         queries.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of()));
-        queries.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of(), "stranger"));
+        queries.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of(), "stranger", null, null));
         queries.add(new Command.DecideCommit(id, List.of()));
         queries.add(new Command.DecideCommit(id, List.of(STRANGER)));
         queries.add(new Command.InquireExpired(id, STRANGER.branch()));
         queries.add(new Command.Acknowledge(id, STRANGER.branch()));
-        queries.add(new Command.Retry(id));
+        queries.add(new Command.Retry(id, null));
         for (Branch branch : existing.branches().all()) {
             BranchSpec spec = branch.spec();
             queries.add(new Command.InquireExpired(id, spec.branch()));

@@ -59,19 +59,19 @@ final class TransactionFixtures {
         return switch (command) {
             case Command.Begin it -> new Command.Begin(it.id(), it.name(), it.timeout(), owner);
             case Command.Enlist it -> new Command.Enlist(it.id(), it.branch(), owner);
-            case Command.DecideCommit it -> new Command.DecideCommit(it.id(), it.branches(), owner);
+            case Command.DecideCommit it -> new Command.DecideCommit(it.id(), it.branches(), owner, null, null);
             case Command.DecideAbort it ->
-                new Command.DecideAbort(it.id(), it.reason(), it.text(), it.branches(), owner);
+                new Command.DecideAbort(it.id(), it.reason(), it.text(), it.branches(), owner, null, null);
             default -> throw new IllegalArgumentException("nobody owns what comes of " + command);
         };
     }
 
     static Command begin() {
-        return new Command.Begin(ID, "transfer", TIMEOUT);
+        return new Command.Begin(ID, "transfer", TIMEOUT, null);
     }
 
     static Command enlist(BranchSpec branch) {
-        return new Command.Enlist(ID, branch);
+        return new Command.Enlist(ID, branch, null);
     }
 
     static Command commit(BranchSpec... branches) {
@@ -110,7 +110,7 @@ final class TransactionFixtures {
     }
 
     static Command retry() {
-        return new Command.Retry(ID);
+        return new Command.Retry(ID, null);
     }
 
     static Command resolve(String branch) {

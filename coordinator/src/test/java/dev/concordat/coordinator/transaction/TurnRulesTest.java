@@ -41,7 +41,8 @@ class TurnRulesTest {
     }
 
     private static Command marker(String id, @Nullable String instance) {
-        return enlist(new BranchSpec(new BranchId(id), new ParticipantName("shop"), null, Vote.READ_ONLY, instance));
+        return enlist(
+                new BranchSpec(new BranchId(id), new ParticipantName("shop"), null, Vote.READ_ONLY, instance, false));
     }
 
     private Active saga() {
@@ -134,7 +135,7 @@ class TurnRulesTest {
         replica.apply(new Command.Locking(
                 1,
                 new LockOperation.AcquireForTransaction(
-                        new Command.Begin(ID, null, TIMEOUT), List.of(completion, seat), Duration.ZERO)));
+                        new Command.Begin(ID, null, TIMEOUT, null), List.of(completion, seat), Duration.ZERO)));
 
         accept(suspend(0, null, prepared(hasPrepared ? "2" : "1")));
 

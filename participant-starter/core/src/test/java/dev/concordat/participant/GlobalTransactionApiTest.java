@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -32,7 +33,7 @@ class GlobalTransactionApiTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             ID,
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(20),

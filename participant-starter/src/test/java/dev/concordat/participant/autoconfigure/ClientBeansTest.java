@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -151,7 +152,7 @@ class ClientBeansTest {
 
     private static void inTransaction(ApplicationContext context, Consumer<ApplicationContext> work) {
         BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-        BranchScope.Binding binding = new BranchScope(
+        BranchScope.Binding binding = TestDefaults.scope(
                         TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                         registry,
                         Duration.ofMinutes(5),

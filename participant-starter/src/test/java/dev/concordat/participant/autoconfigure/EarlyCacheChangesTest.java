@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -59,7 +60,7 @@ class EarlyCacheChangesTest {
     }
 
     private static void inGlobalTransaction(Runnable work) {
-        BranchScope scope = new BranchScope(
+        BranchScope scope = TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
                 Duration.ofSeconds(20),

@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.discovery.ServiceRegistry;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
-import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
@@ -22,6 +21,7 @@ import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.web.BranchContextFilter;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -195,7 +195,7 @@ class SeveralClustersTest {
                         scope -> null,
                         Withdrawal.NONE,
                         "i-1",
-                        HolderLocator.NONE,
+                        TestDefaults.NO_HOLDERS,
                         TransactionFeatures.of(),
                         ScopePolicy.DEFAULT))
                 .doFilter(request, response, new MockFilterChain());

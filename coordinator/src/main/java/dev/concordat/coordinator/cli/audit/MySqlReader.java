@@ -121,7 +121,8 @@ final class MySqlReader implements ProductReader {
                     Duration.ofMillis(row.getLong(4)),
                     List.of(),
                     null,
-                    "'" + xid.gtrid() + "','" + xid.bqual() + "'," + xid.format()));
+                    "'" + xid.gtrid() + "','" + xid.bqual() + "'," + xid.format(),
+                    null));
         });
         return Queries.list(connection, sql, ifOwn, key[0], key[1]).stream()
                 .flatMap(Optional::stream)

@@ -60,6 +60,8 @@ record TccReader(String database, DatabaseUrl url, ReadLimits limits) {
                         row.getInt("failures"),
                         row.getString("last_error"),
                         row.getString("state").equals("tried"),
-                        Instant.ofEpochMilli(row.getLong("created"))));
+                        Instant.ofEpochMilli(row.getLong("created"))),
+                null,
+                null);
     }
 }

@@ -61,7 +61,10 @@ class ReportsTest {
                 BranchName.of(id(number).value(), "2", "bank-b"),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(seconds),
-                List.of()));
+                List.of(),
+                null,
+                null,
+                null));
         words.put(id(number), reportedStatus);
     }
 
@@ -252,7 +255,9 @@ class ReportsTest {
                 Duration.ofDays(7),
                 Duration.ofDays(1),
                 List.of(),
-                new PreparedBranch.Tcc("book", 0, null, true, NOW.plusSeconds(second))));
+                new PreparedBranch.Tcc("book", 0, null, true, NOW.plusSeconds(second)),
+                null,
+                null));
         words.put(id(1), new ReportedStatus.Lost(NOW));
     }
 

@@ -87,7 +87,7 @@ final class AppendLoad implements AutoCloseable {
     }
 
     private static void append(RatisLog log, TransactionId id) {
-        log.append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30))))
+        log.append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30), null)))
                 .orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }

@@ -141,7 +141,7 @@ final class ClockSimulation {
         apply(new Command.Register(BANK, "i" + random.nextInt(3), "http://bank", TTL));
         LockHolder.Timed holder = new LockHolder.Timed("h" + random.nextInt(3), "");
         apply(new Command.Locking(++lockRequests, new LockOperation.AcquireTimed(new LockName("a"), holder, TTL, TTL)));
-        apply(new Command.Begin(newId(stamp.millis()), null, TTL));
+        apply(new Command.Begin(newId(stamp.millis()), null, TTL, null));
         // A transaction whose commit is late is known only to its participants.
         newId(stamp.millis());
         state.expiredAt(stamp, Integer.MAX_VALUE).forEach(id -> apply(new Command.AbortIfExpired(id)));

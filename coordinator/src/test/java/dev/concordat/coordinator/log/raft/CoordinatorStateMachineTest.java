@@ -90,7 +90,7 @@ class CoordinatorStateMachineTest {
     void lowMemoryAllowsCommitsOfBegunTransactionsOnly() throws IOException {
         TransactionId begun = TransactionId.of(NOW.toEpochMilli(), new byte[TransactionId.RANDOM_BYTES]);
         TransactionId other = TransactionId.of(NOW.toEpochMilli() + 1, new byte[TransactionId.RANDOM_BYTES]);
-        replica.apply(0, entry(new Command.Begin(begun, null, Duration.ofMinutes(1))));
+        replica.apply(0, entry(new Command.Begin(begun, null, Duration.ofMinutes(1), null)));
         vitals.setHeap(new NodeVitals.Heap(1, 2, true));
 
         assertThat(refusalOf(new Command.DecideCommit(begun, List.of()))).isNull();

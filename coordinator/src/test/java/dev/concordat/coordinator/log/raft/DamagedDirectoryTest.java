@@ -42,7 +42,7 @@ class DamagedDirectoryTest {
         cluster.leader();
         for (int i = 0; i < 20; i++) {
             cluster.log("n1")
-                    .append(List.of(new Command.Begin(Samples.id(i), "name", Duration.ofMinutes(1))))
+                    .append(List.of(new Command.Begin(Samples.id(i), "name", Duration.ofMinutes(1), null)))
                     .orTimeout(20, TimeUnit.SECONDS)
                     .join();
         }
@@ -170,7 +170,8 @@ class DamagedDirectoryTest {
         for (int i = 100; i < 140; i++) {
             cluster()
                     .log("n1")
-                    .append(List.of(new Command.Begin(Samples.id(i), "n".repeat(1_000_000), Duration.ofMinutes(1))))
+                    .append(List.of(
+                            new Command.Begin(Samples.id(i), "n".repeat(1_000_000), Duration.ofMinutes(1), null)))
                     .orTimeout(20, TimeUnit.SECONDS)
                     .join();
         }

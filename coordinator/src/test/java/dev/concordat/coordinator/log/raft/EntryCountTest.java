@@ -84,7 +84,7 @@ class EntryCountTest {
     }
 
     private static void begin(RatisLog log, int number) {
-        log.append(List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(30))))
+        log.append(List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(30), null)))
                 .orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }

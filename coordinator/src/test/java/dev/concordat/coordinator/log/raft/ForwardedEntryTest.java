@@ -46,7 +46,9 @@ class ForwardedEntryTest {
 
             // Repeated, because after the first append the leader may have a message to send anyway.
             for (int i = 0; i < 50; i++) {
-                append(cluster.log("n3"), List.of(new Command.Begin(Samples.id(i), null, Duration.ofMinutes(30))));
+                append(
+                        cluster.log("n3"),
+                        List.of(new Command.Begin(Samples.id(i), null, Duration.ofMinutes(30), null)));
             }
 
             assertThat(cluster.log("n2").hasForwardedRequests()).isTrue();
@@ -74,7 +76,7 @@ class ForwardedEntryTest {
                 TransactionId id = Samples.id(i);
                 begun.add(id);
                 appended.add(cluster.log("n" + (i % 3 + 1))
-                        .append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30)))));
+                        .append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30), null))));
             }
 
             assertThat(appended)
@@ -105,7 +107,7 @@ class ForwardedEntryTest {
                 appended.put(
                         id,
                         cluster.log(followers.get(i % 2))
-                                .append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30)))));
+                                .append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30), null))));
             }
             CompletableFuture.anyOf(appended.values().toArray(CompletableFuture[]::new))
                     .join();

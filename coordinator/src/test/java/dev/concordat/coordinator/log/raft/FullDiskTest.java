@@ -103,7 +103,7 @@ class FullDiskTest {
     }
 
     private void begin(String node) {
-        append(node, new Command.Begin(Samples.id(begun++), null, Duration.ofMinutes(1)));
+        append(node, new Command.Begin(Samples.id(begun++), null, Duration.ofMinutes(1), null));
     }
 
     private void append(String node, Command command) {

@@ -182,8 +182,8 @@ class InProcessClusterTest {
         for (int i = 0; i < entries; i++) {
             int from = 1_000_000 + i * EntryCodec.MAX_COMMANDS;
             List<Command> commands = IntStream.range(from, from + EntryCodec.MAX_COMMANDS)
-                    .<Command>mapToObj(
-                            number -> new Command.Begin(Samples.id(number), "x".repeat(100), Duration.ofMinutes(30)))
+                    .<Command>mapToObj(number ->
+                            new Command.Begin(Samples.id(number), "x".repeat(100), Duration.ofMinutes(30), null))
                     .toList();
             await(log.append(commands));
         }
@@ -216,7 +216,7 @@ class InProcessClusterTest {
         await(cluster.log(leader).append(List.of(begin(id))));
         cluster.crash(leader);
 
-        await(cluster.log(follower).append(List.of(new Command.Enlist(id, branch))));
+        await(cluster.log(follower).append(List.of(new Command.Enlist(id, branch, null))));
         await(cluster.log(follower).append(List.of(new Command.DecideCommit(id, List.of()))));
 
         assertThat(cluster.log(follower).applied().table().find(id)).isInstanceOf(Committing.class);
@@ -263,7 +263,7 @@ class InProcessClusterTest {
     }
 
     private static Command begin(TransactionId id) {
-        return new Command.Begin(id, null, Duration.ofMinutes(30));
+        return new Command.Begin(id, null, Duration.ofMinutes(30), null);
     }
 
     private static <T> T await(CompletableFuture<T> call) {

@@ -175,7 +175,7 @@ class MutualTlsTest {
                 1,
                 nodes().log(node).applied().nodes().level(),
                 LogTime.ZERO,
-                List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(1))));
+                List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(1), null)));
         ClientId client = ClientId.randomId();
         try (RaftClientRpc rpc = wire(node, context).client(client)) {
             rpc.addRaftPeers(List.of(peer(node)));

@@ -157,7 +157,8 @@ class StalledReplicationTest {
     }
 
     private CompletableFuture<List<Reply>> begin(String node, int number, String name) {
-        return cluster.log(node).append(List.of(new Command.Begin(Samples.id(number), name, Duration.ofMinutes(30))));
+        return cluster.log(node)
+                .append(List.of(new Command.Begin(Samples.id(number), name, Duration.ofMinutes(30), null)));
     }
 
     private boolean hasApplied(String node, int number) {

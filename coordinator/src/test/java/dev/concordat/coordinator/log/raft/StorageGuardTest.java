@@ -59,7 +59,7 @@ class StorageGuardTest {
         Path current = Objects.requireNonNull(meta("n1").getParent());
         Files.move(current, current.resolveSibling("gone"));
 
-        var append = one.log("n1").append(List.of(new Command.Begin(Samples.id(1), null, Duration.ofMinutes(1))));
+        var append = one.log("n1").append(List.of(new Command.Begin(Samples.id(1), null, Duration.ofMinutes(1), null)));
 
         Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(one.halts)
                 .anyMatch(halt -> halt.contains("the log cannot be written")));

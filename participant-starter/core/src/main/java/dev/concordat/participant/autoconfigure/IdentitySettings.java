@@ -18,10 +18,6 @@ final class IdentitySettings {
 
     private IdentitySettings() {}
 
-    static Identity of(ConcordatProperties properties, @Nullable String applicationName) {
-        return of(properties, applicationName, () -> false);
-    }
-
     /**
      * Creates the identity. There is no default participant name, because names are stored durably. {@code nameOptional}
      * returns true if no name is needed because no database can participate.

@@ -19,12 +19,12 @@ class IdentityTest {
     }
 
     private static Identity of(String setting, String value) {
-        return IdentitySettings.of(properties(Map.of(setting, value)), "shop");
+        return IdentitySettings.of(properties(Map.of(setting, value)), "shop", () -> false);
     }
 
     @Test
     void participantNameDefaultsToTheApplicationName() {
-        Identity usual = IdentitySettings.of(properties(Map.of()), "shop");
+        Identity usual = IdentitySettings.of(properties(Map.of()), "shop", () -> false);
 
         assertThat(usual.participant()).hasToString("shop");
         assertThat(usual.missingSetting()).isNull();
@@ -33,8 +33,8 @@ class IdentityTest {
 
     @Test
     void unnamedInstanceGetsANewNameInEachProcess() {
-        Identity first = IdentitySettings.of(properties(Map.of()), "shop");
-        Identity second = IdentitySettings.of(properties(Map.of()), "shop");
+        Identity first = IdentitySettings.of(properties(Map.of()), "shop", () -> false);
+        Identity second = IdentitySettings.of(properties(Map.of()), "shop", () -> false);
 
         assertThat(first.instance()).isNotBlank().isEqualTo(first.incarnation()).isNotEqualTo(second.instance());
     }
@@ -49,19 +49,20 @@ class IdentityTest {
 
     @Test
     void derivesAParticipantNameFromTheApplicationName() {
-        assertThat(IdentitySettings.of(properties(Map.of()), "Order_Service").participant())
+        assertThat(IdentitySettings.of(properties(Map.of()), "Order_Service", () -> false)
+                        .participant())
                 .hasToString("order-service");
-        assertThat(IdentitySettings.of(properties(Map.of()), "com.acme.Order API ")
+        assertThat(IdentitySettings.of(properties(Map.of()), "com.acme.Order API ", () -> false)
                         .participant())
                 .hasToString("com-acme-order-api");
-        assertThatThrownBy(() -> IdentitySettings.of(properties(Map.of()), "orders/eu"))
+        assertThatThrownBy(() -> IdentitySettings.of(properties(Map.of()), "orders/eu", () -> false))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("orders/eu");
     }
 
     @Test
     void blankNameCountsAsMissing() {
-        assertThatThrownBy(() -> IdentitySettings.of(properties(Map.of()), " "))
+        assertThatThrownBy(() -> IdentitySettings.of(properties(Map.of()), " ", () -> false))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("has no participant name");
     }

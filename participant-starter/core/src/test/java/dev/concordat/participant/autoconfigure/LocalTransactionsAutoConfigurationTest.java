@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.testapp.EmptyTransactionManager;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import jakarta.persistence.EntityManagerFactory;
@@ -57,7 +58,7 @@ class LocalTransactionsAutoConfigurationTest {
     private static Optional<String> abortCauseAfterRollback(AbstractPlatformTransactionManager manager) {
         LocalTransactionsAutoConfiguration.concordatLocalTransactions(new MockEnvironment())
                 .postProcessBeforeInitialization(manager, "manager");
-        BranchScope scope = new BranchScope(
+        BranchScope scope = TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ofMinutes(1),

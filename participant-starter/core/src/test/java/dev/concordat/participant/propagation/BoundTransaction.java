@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ScopePolicy;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -20,7 +21,7 @@ final class BoundTransaction implements AutoCloseable {
     static final URI HOTEL = URI.create("http://localhost/rooms");
 
     final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-    final BranchScope scope = new BranchScope(
+    final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             registry,
             Duration.ofMinutes(5),

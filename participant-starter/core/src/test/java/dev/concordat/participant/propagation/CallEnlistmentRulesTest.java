@@ -10,6 +10,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -81,7 +82,7 @@ class CallEnlistmentRulesTest {
 
     @Test
     void rejectsACallAfterTheTimeout() {
-        BranchScope late = new BranchScope(
+        BranchScope late = TestDefaults.scope(
                 boundTransaction.scope.transaction(),
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ZERO,

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.web.BranchContextFilter;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -40,7 +41,7 @@ import org.springframework.boot.web.server.WebServer;
 class FacadeTest {
 
     private static final WebServer PARTICIPANT = new TomcatServletWebServerFactory(0).getWebServer(context -> {
-        IncomingCalls calls = new IncomingCalls(new ParticipantName("hotel"), scope -> null, Withdrawal.NONE);
+        IncomingCalls calls = TestDefaults.incomingCalls(new ParticipantName("hotel"), scope -> null, Withdrawal.NONE);
         context.addFilter("concordat", new BranchContextFilter(calls)).addMappingForUrlPatterns(null, false, "/*");
         context.addServlet("rooms", new Rooms()).addMapping("/*");
     });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CompletionIntent;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.propagation.RestClients;
 import dev.concordat.protocol.BranchRequest;
@@ -173,7 +174,8 @@ class FailedCallsTest {
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), toleratesLostCalls),
                 Duration.ofMinutes(5),
                 System::nanoTime,
-                mode);
+                mode,
+                OwningCluster.STANDARD);
     }
 
     private static BranchScope snapshot() {

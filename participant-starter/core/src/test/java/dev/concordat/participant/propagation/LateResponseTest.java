@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -48,7 +49,7 @@ class LateResponseTest {
     private static final String VOTES = "\"1\";participant=\"hotel\";vote=prepared";
 
     private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-    private final BranchScope.Binding binding = new BranchScope(
+    private final BranchScope.Binding binding = TestDefaults.scope(
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                     registry,
                     Duration.ofMinutes(5),

@@ -178,7 +178,7 @@ class OutgoingCallTest {
         call.recordVotes(status, List.of("\"1\";participant=\"hotel\";vote=read-only"));
 
         assertThat(boundTransaction.registry.sealForCompletion())
-                .isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+                .isEqualTo(new CompletionIntent.NothingToCommit(List.of(), false));
     }
 
     @Test

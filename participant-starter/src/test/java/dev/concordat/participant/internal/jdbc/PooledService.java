@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
@@ -78,8 +79,9 @@ public final class PooledService implements AutoCloseable {
     public List<BranchKey> call(String sql, String... dataSources) {
         BranchKey call = newKey("1");
         BranchRegistry registry = BranchRegistry.ofCall(call.branch(), JdbcFixture.OWNER.participant());
-        BranchScope.Binding binding =
-                new BranchScope(call.transaction(), registry, Duration.ofMinutes(1), System::nanoTime).bind();
+        BranchScope.Binding binding = TestDefaults.scope(
+                        call.transaction(), registry, Duration.ofMinutes(1), System::nanoTime)
+                .bind();
         try {
             for (String name : dataSources) {
                 DataSource source = context.getBean(name, DataSource.class);

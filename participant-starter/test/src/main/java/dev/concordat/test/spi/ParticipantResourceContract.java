@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.resource.ScopeEnlister;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.ParticipantResource;
@@ -46,7 +47,8 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int CONCURRENT_COMMITS = 4;
 
-    private final Enlister enlister = new ScopeEnlister(name -> true, transaction -> null, false);
+    private final Enlister enlister =
+            new ScopeEnlister(name -> true, transaction -> null, false, ContextlessWork.lenient());
     private final TransactionId transaction = newTransaction();
     private final String item = UUID.randomUUID().toString();
 

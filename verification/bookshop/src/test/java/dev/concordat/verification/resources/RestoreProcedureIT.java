@@ -9,9 +9,11 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
@@ -126,7 +128,9 @@ class RestoreProcedureIT {
                         caller.transaction(),
                         BranchRegistry.ofCall(call, new ParticipantName("restored")),
                         LIMIT,
-                        System::nanoTime)
+                        System::nanoTime,
+                        PrepareMode.ON_RETURN,
+                        OwningCluster.STANDARD)
                 .bind();
         try {
             work.run();

@@ -12,11 +12,13 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.tcc.TccRuntime;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
@@ -355,8 +357,14 @@ abstract class TccCases {
     /** Runs the work as the web filter runs a request with the branch id 1. */
     private static void asCall(BranchKey branch, Work work) {
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("seats"));
-        BranchScope.Binding binding =
-                new BranchScope(branch.transaction(), branches, Duration.ofMinutes(5), System::nanoTime).bind();
+        BranchScope.Binding binding = new BranchScope(
+                        branch.transaction(),
+                        branches,
+                        Duration.ofMinutes(5),
+                        System::nanoTime,
+                        PrepareMode.ON_RETURN,
+                        OwningCluster.STANDARD)
+                .bind();
         try {
             run(work);
         } finally {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CompletionIntent;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.DeferredResponse;
 import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
@@ -13,6 +14,7 @@ import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import io.micrometer.observation.ObservationRegistry;
@@ -40,7 +42,9 @@ class InterceptorChainTest {
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                     registry,
                     Duration.ofMinutes(5),
-                    System::nanoTime)
+                    System::nanoTime,
+                    PrepareMode.ON_RETURN,
+                    OwningCluster.STANDARD)
             .bind();
     private final BranchPropagationInterceptor propagation =
             new BranchPropagationInterceptor(new PropagationHosts(List.of("hotel"), List.of()));

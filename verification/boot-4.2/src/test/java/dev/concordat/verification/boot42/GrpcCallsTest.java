@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CallBranches;
 import dev.concordat.participant.internal.branch.CompletionIntent;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.incoming.HolderLocator;
@@ -83,7 +84,8 @@ class GrpcCallsTest {
                     registry,
                     Duration.ofMinutes(1),
                     System::nanoTime,
-                    PrepareMode.ON_REQUEST)
+                    PrepareMode.ON_REQUEST,
+                    OwningCluster.STANDARD)
             .bind();
 
     @AfterEach
@@ -442,7 +444,7 @@ class GrpcCallsTest {
                 return Optional.of(new HolderLocator.Holder(holder, null));
             }
         };
-        IncomingCalls alone = new IncomingCalls(STOCK, scope -> null, Withdrawal.NONE);
+        IncomingCalls alone = SingleInstance.calls(STOCK);
         return new GrpcServerPropagation(() -> Optional.of(new IncomingCalls(
                 STOCK,
                 alone.clusters(),

@@ -12,7 +12,6 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
-import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
 import dev.concordat.protocol.ParticipantName;
@@ -546,7 +545,7 @@ class GrpcTest {
     /** On MySQL and MariaDB, a snapshot names the only instance that can read it. */
     @Test
     void aConsistentReadFindsItsInstance() throws IOException {
-        IncomingCalls holder = new IncomingCalls(new ParticipantName("stock"), scope -> null, Withdrawal.NONE);
+        IncomingCalls holder = SingleInstance.calls(new ParticipantName("stock"));
         Channel holding = inProcess(server -> server.intercept(new GrpcServerPropagation(() -> Optional.of(holder))));
         List<SnapshotHeader.Handle> handles = List.of(new SnapshotHeader.Handle("stock", "handle", holder.instance()));
         BranchScope read = BranchScope.ofSnapshot(

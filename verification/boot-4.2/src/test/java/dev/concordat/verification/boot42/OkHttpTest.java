@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.propagation.OkHttpBeanPostProcessor;
@@ -16,6 +17,7 @@ import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
@@ -50,7 +52,9 @@ class OkHttpTest {
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
             registry,
             Duration.ofMinutes(1),
-            System::nanoTime);
+            System::nanoTime,
+            PrepareMode.ON_RETURN,
+            OwningCluster.STANDARD);
     private final OkHttpPropagation propagation =
             new OkHttpPropagation(new OutgoingCalls(new PropagationHosts(List.of("127.0.0.1"), List.of())));
     private final OkHttpClient client = bean(new OkHttpClient());

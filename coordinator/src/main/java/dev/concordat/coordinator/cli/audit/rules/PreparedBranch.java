@@ -32,19 +32,6 @@ public record PreparedBranch(
     /** The held messages of a branch, with the SQL that releases or deletes them, one statement per line. */
     public record Messages(long count, String commit, String rollback) {}
 
-    /** Creates a branch that holds no messages. */
-    public PreparedBranch(
-            String database,
-            String cluster,
-            BranchName name,
-            Duration timeout,
-            Duration age,
-            List<String> tables,
-            @Nullable Tcc tcc,
-            @Nullable String xid) {
-        this(database, cluster, name, timeout, age, tables, tcc, xid, null);
-    }
-
     /**
      * The record of a TCC branch.
      *
@@ -54,24 +41,6 @@ public record PreparedBranch(
      * @param createdAt by the database's clock
      */
     public record Tcc(String method, int failures, @Nullable String lastError, boolean voted, Instant createdAt) {}
-
-    /** Creates the branch of a prepared transaction. */
-    public PreparedBranch(
-            String database, String cluster, BranchName name, Duration timeout, Duration age, List<String> tables) {
-        this(database, cluster, name, timeout, age, tables, null, null);
-    }
-
-    /** Creates the branch of an open TCC record. */
-    public PreparedBranch(
-            String database,
-            String cluster,
-            BranchName name,
-            Duration timeout,
-            Duration age,
-            List<String> tables,
-            Tcc tcc) {
-        this(database, cluster, name, timeout, age, tables, tcc, null);
-    }
 
     /** The prefix of the names of all Concordat prepared transactions. */
     public static final String SCHEME = "concordat:";
@@ -117,7 +86,7 @@ public record PreparedBranch(
         try {
             BranchName name = BranchName.of(parts[2], parts[3], parts[4]);
             Duration timeout = Duration.ofMillis(Long.parseLong(parts[5]));
-            return Optional.of(new PreparedBranch(database, parts[1], name, timeout, age, tables))
+            return Optional.of(new PreparedBranch(database, parts[1], name, timeout, age, tables, null, null, null))
                     .filter(branch -> branch.gid().equals(gid));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();

@@ -65,7 +65,10 @@ final class EvidenceBuilder {
                 name(branch, participant),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(seconds),
-                List.of("account")));
+                List.of("account"),
+                null,
+                null,
+                null));
         return this;
     }
 
@@ -77,7 +80,9 @@ final class EvidenceBuilder {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(5),
                 List.of(),
-                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error, true, CREATED)));
+                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error, true, CREATED),
+                null,
+                null));
         return tccTable(DatabaseReading.TableAccess.READ);
     }
 
@@ -285,7 +290,9 @@ final class EvidenceBuilder {
                 Duration.ofHours(1),
                 Duration.ofMinutes(10),
                 List.of(),
-                new PreparedBranch.Tcc("fee", 0, null, true, CREATED)));
+                new PreparedBranch.Tcc("fee", 0, null, true, CREATED),
+                null,
+                null));
         reportedStatus = new ReportedStatus.Known(new TransactionView(
                 TRANSACTION.value(),
                 null,

@@ -13,9 +13,4 @@ public interface ClusterLookup {
      */
     @Nullable
     OwningCluster resolve(@Nullable String id);
-
-    /** Returns the lookup of a service that has only a default cluster. */
-    static ClusterLookup only(String cluster) {
-        return id -> id == null || id.equals(cluster) ? new OwningCluster(cluster, true, id != null) : null;
-    }
 }

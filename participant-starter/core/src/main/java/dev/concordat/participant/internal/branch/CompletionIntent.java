@@ -15,11 +15,6 @@ public sealed interface CompletionIntent {
      */
     record NothingToCommit(List<BranchRequest> leftOut, boolean hasUnknownBranches) implements CompletionIntent {
 
-        /** Creates the intent of a transaction that knows all branches of its failed calls. */
-        public NothingToCommit(List<BranchRequest> leftOut) {
-            this(leftOut, false);
-        }
-
         public NothingToCommit {
             leftOut = List.copyOf(leftOut);
         }

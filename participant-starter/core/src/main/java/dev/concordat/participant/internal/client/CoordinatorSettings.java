@@ -28,17 +28,6 @@ public record CoordinatorSettings(
         Duration hedgeAfter,
         @Nullable Supplier<SSLContext> tls,
         boolean awaitsCompletion) {
-    /** Creates settings with configured URLs. */
-    public CoordinatorSettings(
-            List<URI> urls,
-            @Nullable Supplier<String> token,
-            Duration connectTimeout,
-            Duration requestTimeout,
-            Duration hedgeAfter,
-            @Nullable Supplier<SSLContext> tls,
-            boolean awaitsCompletion) {
-        this(NodeSource.of(urls), token, connectTimeout, requestTimeout, hedgeAfter, tls, awaitsCompletion);
-    }
 
     /** Creates settings with a fixed token and no SSL context, whose commits wait only for the decision. */
     public CoordinatorSettings(
@@ -47,7 +36,14 @@ public record CoordinatorSettings(
             Duration connectTimeout,
             Duration requestTimeout,
             Duration hedgeAfter) {
-        this(urls, token == null ? null : () -> token, connectTimeout, requestTimeout, hedgeAfter, null, false);
+        this(
+                NodeSource.of(urls),
+                token == null ? null : () -> token,
+                connectTimeout,
+                requestTimeout,
+                hedgeAfter,
+                null,
+                false);
     }
 
     /** Returns the settings that a request plan needs. */

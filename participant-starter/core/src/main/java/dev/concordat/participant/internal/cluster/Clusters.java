@@ -36,11 +36,6 @@ public final class Clusters implements ClusterLookup {
         all.add(defaultCluster);
     }
 
-    /** Returns a set with one cluster that has the standard id. */
-    public static Clusters of(CoordinatorClient client) {
-        return new Clusters(ClusterIds.STANDARD, () -> client);
-    }
-
     /** Returns the cluster of {@code concordat.cluster-id}, which is also the home of all locks. */
     public Cluster defaultCluster() {
         return defaultCluster;

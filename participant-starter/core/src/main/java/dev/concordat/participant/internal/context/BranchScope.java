@@ -50,21 +50,6 @@ public final class BranchScope {
     private volatile boolean hasRead;
     private volatile @Nullable SnapshotHeader snapshot;
 
-    /** Creates a scope whose participants prepare when their calls return. */
-    public BranchScope(TransactionId transaction, BranchRegistry registry, Duration timeLeft, LongSupplier nanos) {
-        this(transaction, registry, timeLeft, nanos, PrepareMode.ON_RETURN);
-    }
-
-    /** Creates a scope that times out after {@code timeLeft}; {@code nanos} is a monotonic clock. */
-    public BranchScope(
-            TransactionId transaction,
-            BranchRegistry registry,
-            Duration timeLeft,
-            LongSupplier nanos,
-            PrepareMode prepareMode) {
-        this(transaction, registry, timeLeft, nanos, prepareMode, OwningCluster.STANDARD);
-    }
-
     /** Creates the scope of a transaction that the given cluster decides. */
     public BranchScope(
             TransactionId transaction,

@@ -10,24 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** Finds the instance of this participant that holds a global transaction's local transaction open. */
 public interface HolderLocator {
 
-    /** For an instance that holds no transactions and knows no other instances. */
-    HolderLocator NONE = new HolderLocator() {
-        @Override
-        public boolean mayHold() {
-            return false;
-        }
-
-        @Override
-        public boolean isHeldLocally(TransactionId transaction) {
-            return false;
-        }
-
-        @Override
-        public Optional<Holder> findRemoteHolder(TransactionId transaction) {
-            return Optional.empty();
-        }
-    };
-
     /**
      * Another instance of this participant.
      *

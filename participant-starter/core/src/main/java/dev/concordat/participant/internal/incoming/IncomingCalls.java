@@ -10,7 +10,6 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
-import dev.concordat.protocol.internal.ClusterIds;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -32,20 +31,6 @@ public record IncomingCalls(
         HolderLocator holderLocator,
         TransactionFeatures features,
         ScopePolicy policy) {
-
-    /** Creates the calls of a single instance with one cluster and no features. */
-    public IncomingCalls(
-            ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
-        this(
-                participant,
-                ClusterLookup.only(ClusterIds.STANDARD),
-                refusals,
-                withdrawal,
-                "alone",
-                HolderLocator.NONE,
-                TransactionFeatures.of(),
-                ScopePolicy.DEFAULT);
-    }
 
     /** Parses the value of {@link TransactionHeader#NAME}. */
     public static TransactionHeader parse(String value) throws CallRejectedException {

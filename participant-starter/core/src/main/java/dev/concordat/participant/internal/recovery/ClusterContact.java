@@ -22,6 +22,11 @@ public final class ClusterContact {
     private final LongSupplier nanoClock;
     private final InstantSource clock;
     private volatile State state = new Open();
+
+    /**
+     * Runs before a branch begins while the coordinators are unreachable. They may be back and
+     * restored from a backup, and branches begun before the next scheduled renewal would then never be decided.
+     */
     private volatile Runnable leaseRenewal = () -> {};
 
     /** No new decision is ever made for a transaction created at or before this time. */
@@ -60,14 +65,6 @@ public final class ClusterContact {
         this.outageTimeout = outageTimeout;
         this.nanoClock = nanoClock;
         this.clock = clock;
-    }
-
-    /**
-     * Sets the renewal that runs before a branch begins while the coordinators are unreachable. They may be back and
-     * restored from a backup, and branches begun before the next scheduled renewal would then never be decided.
-     */
-    public void setRenewal(Runnable renewal) {
-        leaseRenewal = renewal;
     }
 
     /** Runs {@code registration} before the first branch begins, which may be before the application has started. */

@@ -82,19 +82,9 @@ public final class Lease {
      *
      * @param contact receives the result of each renewal
      * @param cluster the cluster whose decisions this participant accepts
+     * @param nanoClock a monotonic clock
      */
     public Lease(
-            CoordinatorClient coordinators,
-            ClusterContact contact,
-            String cluster,
-            ParticipantName participant,
-            List<String> names,
-            Terms terms) {
-        this(coordinators, contact, cluster, participant, names, terms, System::nanoTime);
-    }
-
-    /** {@code nanoClock} is a monotonic clock. */
-    Lease(
             CoordinatorClient coordinators,
             ClusterContact contact,
             String cluster,

@@ -31,15 +31,8 @@ public final class ScopeEnlister implements Enlister {
      * @param registered whether phase two has a resource of that name
      * @param admission returns why no branch of the transaction may begin now, or null if one may
      * @param omitsDefaultCluster see {@link StoredKeys}
+     * @param contextless handles tasks without a transaction context
      */
-    public ScopeEnlister(
-            Predicate<String> registered,
-            Function<BranchScope, @Nullable String> admission,
-            boolean omitsDefaultCluster) {
-        this(registered, admission, omitsDefaultCluster, ContextlessWork.lenient());
-    }
-
-    /** Also takes the handling of tasks without a transaction context. */
     public ScopeEnlister(
             Predicate<String> registered,
             Function<BranchScope, @Nullable String> admission,

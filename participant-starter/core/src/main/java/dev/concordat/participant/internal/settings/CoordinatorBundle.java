@@ -18,8 +18,6 @@ import org.springframework.boot.ssl.SslOptions;
  */
 public final class CoordinatorBundle implements TlsSource {
 
-    static final String PROPERTY = "concordat.coordinator.ssl-bundle";
-
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorBundle.class);
 
     private final String name;
@@ -42,12 +40,8 @@ public final class CoordinatorBundle implements TlsSource {
      * Loads the named bundle and registers for its updates.
      *
      * @param bundles null if the application has none
+     * @param property the property that names it
      */
-    public static CoordinatorBundle open(@Nullable SslBundles bundles, String name) {
-        return open(bundles, name, PROPERTY);
-    }
-
-    /** Loads the bundle that another property names. */
     public static CoordinatorBundle open(@Nullable SslBundles bundles, String name, String property) {
         if (bundles == null) {
             throw unknownBundle(property, name);

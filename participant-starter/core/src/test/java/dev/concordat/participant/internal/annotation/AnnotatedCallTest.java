@@ -12,6 +12,7 @@ import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.lang.reflect.Method;
@@ -79,7 +80,7 @@ class AnnotatedCallTest {
         @Override
         public <T extends @Nullable Object, E extends Throwable> T execute(
                 GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-            BranchScope created = new BranchScope(
+            BranchScope created = TestDefaults.scope(
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                     BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                     time,
@@ -258,7 +259,7 @@ class AnnotatedCallTest {
 
     @Test
     void lazyWorkIsRejectedWhenJoiningATransaction() {
-        BranchScope.Binding binding = new BranchScope(
+        BranchScope.Binding binding = TestDefaults.scope(
                         TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                         BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                         Duration.ofSeconds(20),

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.testapp.EmptyTransactionManager;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -37,7 +38,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 class RequiresNewPostProcessorTest {
 
     private final RequiresNewPostProcessor processor = new RequiresNewPostProcessor();
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofMinutes(1),

@@ -60,14 +60,14 @@ class BranchRegistryRulesTest {
             assertThat(registry.calls().isOpen(call)).isFalse();
             assertThatIllegalStateException()
                     .isThrownBy(() -> registry.calls().recordErrorResponse(call, new BranchesHeader(List.of())));
-            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of(), false));
         }
 
         @Test
         void needsNoAbortIfItOnlyRead() {
             registry.calls().recordErrorResponse(registry.calls().open(), header("1", Vote.READ_ONLY));
 
-            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of(), false));
         }
     }
 
@@ -198,7 +198,7 @@ class BranchRegistryRulesTest {
             registry.local().recordVote(registry.local().open(), Vote.READ_ONLY, work, "");
 
             assertThat(registry.sealForCompletion())
-                    .isEqualTo(new CompletionIntent.NothingToCommit(List.of(named("1", "bank"))));
+                    .isEqualTo(new CompletionIntent.NothingToCommit(List.of(named("1", "bank")), false));
         }
 
         @Test
@@ -206,7 +206,7 @@ class BranchRegistryRulesTest {
             registry.local().recordRollback(registry.local().open(), work);
             registry.local().recordVote(registry.local().open(), Vote.READ_ONLY, work, "");
 
-            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of(), false));
         }
     }
 

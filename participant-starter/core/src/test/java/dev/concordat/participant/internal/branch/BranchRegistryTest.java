@@ -191,7 +191,7 @@ class BranchRegistryTest {
 
             assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.NothingToCommit(
-                            List.of(new BranchRequest("1", "ledger", null, null))));
+                            List.of(new BranchRequest("1", "ledger", null, null)), false));
         }
 
         @Test

@@ -57,7 +57,7 @@ class HeldBranchesTest {
 
         assertThat(registry.rollbackCause()).isEmpty();
         assertThat(registry.sealForCompletion())
-                .isEqualTo(new CompletionIntent.NothingToCommit(List.of(request("1", "ledger", "i-1"))));
+                .isEqualTo(new CompletionIntent.NothingToCommit(List.of(request("1", "ledger", "i-1")), false));
     }
 
     @Test

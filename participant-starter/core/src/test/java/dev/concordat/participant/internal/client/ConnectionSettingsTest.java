@@ -62,7 +62,8 @@ class ConnectionSettingsTest {
             var unused = CompletableFuture.runAsync(() -> handshake(server), task -> new Thread(task).start());
             HttpCall call = call(
                     "https://localhost:" + server.getLocalPort(),
-                    CoordinatorBundle.open(new DefaultSslBundleRegistry("own", bundle), "own"));
+                    CoordinatorBundle.open(
+                            new DefaultSslBundleRegistry("own", bundle), "own", "concordat.coordinator.ssl-bundle"));
 
             RequestResult result = call.resultOf(catchThrowable(call::finish));
 
@@ -118,8 +119,8 @@ class ConnectionSettingsTest {
     }
 
     private static HttpCall call(String url, @Nullable Supplier<SSLContext> tls) {
-        CoordinatorSettings settings =
-                new CoordinatorSettings(List.of(URI.create(url)), null, BUDGET, BUDGET, BUDGET, tls, false);
+        CoordinatorSettings settings = new CoordinatorSettings(
+                NodeSource.of(List.of(URI.create(url))), null, BUDGET, BUDGET, BUDGET, tls, false);
         return new HttpCall(
                 new NodeConnections(settings, new ClientThreads()),
                 new NodeRequest(Endpoint.of(URI.create(url)), "GET", URI.create(url + "/"), Map.of(), "", BUDGET));

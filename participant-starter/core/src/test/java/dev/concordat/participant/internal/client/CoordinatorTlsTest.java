@@ -33,7 +33,7 @@ class CoordinatorTlsTest {
     private final AtomicReference<SSLContext> own =
             new AtomicReference<>(SERVICES.issue("bank").sslContext(COORDINATORS));
     private final CoordinatorTransport transport = new CoordinatorTransport(new CoordinatorSettings(
-            List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET, own::get, false));
+            NodeSource.of(List.of(URI.create(coordinator.url()))), null, BUDGET, BUDGET, BUDGET, own::get, false));
 
     @AfterEach
     void stop() {

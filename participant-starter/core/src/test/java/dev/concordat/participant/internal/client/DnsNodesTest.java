@@ -132,7 +132,13 @@ class DnsNodesTest {
     private CoordinatorSettings settings(String scheme) {
         SSLContext tls = TlsIdentity.anonymousSslContext(CA);
         return new CoordinatorSettings(
-                List.of(URI.create(scheme + "://localhost:" + port)), null, BUDGET, BUDGET, BUDGET, () -> tls, false);
+                NodeSource.of(List.of(URI.create(scheme + "://localhost:" + port))),
+                null,
+                BUDGET,
+                BUDGET,
+                BUDGET,
+                () -> tls,
+                false);
     }
 
     private InetAddress[] resolve(String host) throws UnknownHostException {

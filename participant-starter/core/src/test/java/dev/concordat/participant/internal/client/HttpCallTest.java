@@ -58,7 +58,7 @@ class HttpCallTest {
     private static CoordinatorClient client(Duration hedgeAfter, URI... urls) {
         SSLContext tls = TlsIdentity.anonymousSslContext(CA);
         return new CoordinatorClient(
-                new CoordinatorSettings(List.of(urls), null, LONG, LONG, hedgeAfter, () -> tls, true));
+                new CoordinatorSettings(NodeSource.of(List.of(urls)), null, LONG, LONG, hedgeAfter, () -> tls, true));
     }
 
     private URI url(boolean tls) {
@@ -228,7 +228,8 @@ class HttpCallTest {
 
     private HttpCall call(URI url, String body, Duration timeout) {
         SSLContext tls = TlsIdentity.anonymousSslContext(CA);
-        CoordinatorSettings settings = new CoordinatorSettings(List.of(url), null, LONG, LONG, LONG, () -> tls, true);
+        CoordinatorSettings settings =
+                new CoordinatorSettings(NodeSource.of(List.of(url)), null, LONG, LONG, LONG, () -> tls, true);
         Endpoint endpoint = Endpoint.of(url);
         return new HttpCall(
                 new NodeConnections(settings, new ClientThreads()),

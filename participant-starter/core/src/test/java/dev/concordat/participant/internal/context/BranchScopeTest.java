@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -15,7 +16,7 @@ class BranchScopeTest {
 
     private long nanos = Long.MAX_VALUE - 5;
     private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-    private final BranchScope scope = new BranchScope(ID, registry, Duration.ofNanos(10), () -> nanos);
+    private final BranchScope scope = TestDefaults.scope(ID, registry, Duration.ofNanos(10), () -> nanos);
 
     @Test
     void remainingTimeRunsOutAndIsNeverNegative() {
@@ -38,7 +39,7 @@ class BranchScopeTest {
 
     @Test
     void closingABindingRestoresThePreviousScope() {
-        BranchScope other = new BranchScope(ID, registry, Duration.ofNanos(10), () -> nanos);
+        BranchScope other = TestDefaults.scope(ID, registry, Duration.ofNanos(10), () -> nanos);
         try (BranchScope.Binding outer = scope.bind()) {
             try (BranchScope.Binding none = BranchScope.bindNone()) {
                 assertThat(BranchScope.current()).isEmpty();

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -36,7 +37,7 @@ class CapturedContextTest {
     private final BranchScope scope = scope(Duration.ofSeconds(20));
 
     private static BranchScope scope(Duration timeLeft) {
-        return new BranchScope(
+        return TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 timeLeft,

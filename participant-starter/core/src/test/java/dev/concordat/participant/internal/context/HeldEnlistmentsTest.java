@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class HeldEnlistmentsTest {
 
     private final List<String> ends = new ArrayList<>();
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(10),

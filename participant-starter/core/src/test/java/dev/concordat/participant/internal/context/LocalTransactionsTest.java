@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -64,7 +65,7 @@ class LocalTransactionsTest {
     }
 
     private static BranchScope scope(BranchRegistry registry) {
-        return new BranchScope(
+        return TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 registry,
                 Duration.ofMinutes(1),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -17,7 +18,7 @@ class OpenTasksTest {
 
     private final AtomicLong now = new AtomicLong();
     private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), registry, Duration.ofNanos(100), now::get);
     private final BranchScope.Binding binding = scope.bind();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.springframework.transaction.TransactionExecution;
 /** Tests how a propagating executor affects the submitting thread and the delegate executor. */
 class PropagatingExecutorTest {
 
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(10),

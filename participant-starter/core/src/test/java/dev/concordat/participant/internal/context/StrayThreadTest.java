@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("try")
 class StrayThreadTest {
 
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(10),

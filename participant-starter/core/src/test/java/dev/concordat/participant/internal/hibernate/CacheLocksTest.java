@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import jakarta.persistence.Cacheable;
@@ -95,7 +96,7 @@ class CacheLocksTest {
 
     /** Runs a local transaction as a branch, up to the point where it waits for its outcome. */
     private List<TransactionSynchronization> inBranch(Consumer<Session> work) {
-        BranchScope scope = new BranchScope(
+        BranchScope scope = TestDefaults.scope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("app"), false),
                 Duration.ofMinutes(1),

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 class IncomingCallTest {
 
     private final BranchRegistry registry = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             registry,
             Duration.ofMillis(300),

@@ -26,13 +26,13 @@ class CompletionPlanTest {
 
         @Test
         void completesWithoutARequestIfNothingIsPrepared() {
-            assertThat(CompletionPlan.of(new CompletionIntent.NothingToCommit(List.of())))
+            assertThat(CompletionPlan.of(new CompletionIntent.NothingToCommit(List.of(), false)))
                     .isEqualTo(new Step.Completed());
         }
 
         @Test
         void abortsTheBranchesOfFailedCallsAndCompletes() {
-            assertThat(CompletionPlan.of(new CompletionIntent.NothingToCommit(BRANCHES)))
+            assertThat(CompletionPlan.of(new CompletionIntent.NothingToCommit(BRANCHES, false)))
                     .isInstanceOfSatisfying(
                             Step.CleanUp.class,
                             cleanUp -> assertThat(cleanUp.abort().branches()).isEqualTo(BRANCHES));

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.feature.OptionRules;
 import dev.concordat.participant.internal.feature.TransactionFeature;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.testapp.TestDefaults;
 import java.util.List;
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -20,7 +21,7 @@ final class Initiators {
     private Initiators() {}
 
     static Initiator of(CoordinatorClient client, InitiatorSettings settings) {
-        return of(Clusters.of(client), settings);
+        return of(TestDefaults.clusters(client), settings);
     }
 
     static Initiator of(Clusters clusters, InitiatorSettings settings) {

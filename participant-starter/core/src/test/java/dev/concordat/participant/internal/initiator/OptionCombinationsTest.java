@@ -20,6 +20,7 @@ import dev.concordat.participant.internal.lock.LockFeature;
 import dev.concordat.participant.internal.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.saga.Sagas;
 import dev.concordat.participant.internal.snapshot.SnapshotReader;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
@@ -121,7 +122,7 @@ class OptionCombinationsTest {
             case "snapshot" -> BranchScope.ofSnapshot(Mockito.mock(SnapshotHeader.class), System::nanoTime);
             default -> {
                 BranchScope scope =
-                        new BranchScope(ID, BranchRegistry.ofInitiator(SHOP, false), MINUTE, System::nanoTime);
+                        TestDefaults.scope(ID, BranchRegistry.ofInitiator(SHOP, false), MINUTE, System::nanoTime);
                 scope.extend(new ScopeLocks(scope, locks, false));
                 if (state.equals("saga")) {
                     scope.extend(Mockito.mock(SagaContext.class, Mockito.RETURNS_MOCKS));

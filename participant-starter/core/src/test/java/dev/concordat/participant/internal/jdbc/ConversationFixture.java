@@ -9,6 +9,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
@@ -94,7 +95,12 @@ public final class ConversationFixture implements ApplicationConnection {
     /** The initiator's own scope. */
     public static BranchScope initiator(TransactionId id, Duration timeLeft) {
         return new BranchScope(
-                id, BranchRegistry.ofInitiator(BANK, false), timeLeft, System::nanoTime, PrepareMode.ON_REQUEST);
+                id,
+                BranchRegistry.ofInitiator(BANK, false),
+                timeLeft,
+                System::nanoTime,
+                PrepareMode.ON_REQUEST,
+                OwningCluster.STANDARD);
     }
 
     public static BranchScope initiator() {
@@ -108,7 +114,8 @@ public final class ConversationFixture implements ApplicationConnection {
                 BranchRegistry.ofCall(new BranchId(branch), BANK),
                 Duration.ofSeconds(20),
                 System::nanoTime,
-                PrepareMode.ON_REQUEST);
+                PrepareMode.ON_REQUEST,
+                OwningCluster.STANDARD);
     }
 
     /** Begins a local transaction in the given scope. */

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc;
 import static org.mockito.Mockito.spy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.IndependentPackages;
@@ -19,6 +20,7 @@ import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
@@ -63,7 +65,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     private BranchScope.Binding binding;
 
     public ScriptedJdbcFixture(PrepareMode mode) throws SQLException {
-        this(mode, OutsideWrites.allowed());
+        this(mode, TestDefaults.allowedWrites());
     }
 
     public ScriptedJdbcFixture(PrepareMode mode, OutsideWrites outside) throws SQLException {
@@ -79,7 +81,8 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
                         new JdbcFenceJournal(phaseTwo, JdbcFixture.OWNER, Duration.ofMillis(200)),
                         callbacks,
                         held,
-                        new SlotAllocator(new SlotAllocator.Limits(0, Duration.ofMillis(50), Duration.ofSeconds(5)))),
+                        new SlotAllocator(
+                                new SlotAllocator.Limits(0, Duration.ofMillis(50), Duration.ofSeconds(5), 50))),
                 transaction -> null);
         databases.add(bank);
         bank.fetchMetadata();
@@ -99,7 +102,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     }
 
     private BranchScope scope(BranchRegistry branches, Duration timeLeft) {
-        return new BranchScope(ID, branches, timeLeft, nanos::get, mode);
+        return new BranchScope(ID, branches, timeLeft, nanos::get, mode, OwningCluster.STANDARD);
     }
 
     /** Sets the remaining time of this thread's global transaction. */

@@ -7,11 +7,12 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
-import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.client.NodeSource;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionId;
@@ -36,7 +37,7 @@ class TimedLockFaultsTest {
     private final StubCoordinator first = new StubCoordinator();
     private final StubCoordinator second = new StubCoordinator();
     private final CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
-            List.of(URI.create(first.url()), URI.create(second.url())),
+            NodeSource.of(List.of(URI.create(first.url()), URI.create(second.url()))),
             null,
             Duration.ofSeconds(5),
             Duration.ofSeconds(5),
@@ -44,7 +45,7 @@ class TimedLockFaultsTest {
             null,
             false));
     private final CoordinatorTimedLocks locks =
-            new CoordinatorTimedLocks(() -> Clusters.of(client), new ParticipantName("shop"));
+            new CoordinatorTimedLocks(() -> TestDefaults.clusters(client), new ParticipantName("shop"));
 
     @AfterEach
     void stop() {
@@ -118,7 +119,7 @@ class TimedLockFaultsTest {
                 .forEach(node -> node.respondWith(
                         request -> renewedTtl(request).map(renewal).orElse(GRANTED)));
         TimedLock lock = locks.tryAcquire("job", Duration.ofSeconds(1)).orElseThrow();
-        BranchScope scope = new BranchScope(
+        BranchScope scope = TestDefaults.scope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("shop"), false),
                 Duration.ofHours(1),

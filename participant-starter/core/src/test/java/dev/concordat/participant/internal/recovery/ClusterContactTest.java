@@ -35,7 +35,7 @@ class ClusterContactTest {
     @Test
     void readsTheClustersTimeAgainAfterTheMachineWasSuspended() {
         contact.onClusterTime(wall);
-        contact.setRenewal(() -> contact.onClusterTime(wall));
+        registerWith(() -> contact.onClusterTime(wall));
         wall = wall.plusSeconds(7_200);
 
         assertThat(contact.refusal(createdIn(0))).isNull();
@@ -113,7 +113,7 @@ class ClusterContactTest {
 
     @Test
     void silentCoordinatorsAreProbedBeforeABranchBegins() {
-        contact.setRenewal(() -> contact.onRegistered(Duration.ofMinutes(4)));
+        registerWith(() -> contact.onRegistered(Duration.ofMinutes(4)));
         assertThat(contact.refusal()).isNull();
 
         contact.onUnreachable();
@@ -124,7 +124,7 @@ class ClusterContactTest {
     /** A health check must not wait for unresponsive coordinators. */
     @Test
     void statusQueryUsesTheKnownStateWithoutProbing() {
-        contact.setRenewal(() -> {
+        registerWith(() -> {
             throw new AssertionError("nobody is to be asked");
         });
         contact.onUnreachable();
@@ -132,5 +132,10 @@ class ClusterContactTest {
         assertThat(contact.isOpen()).isTrue();
         advance(31);
         assertThat(contact.isOpen()).isFalse();
+    }
+
+    private void registerWith(Runnable renewal) {
+        contact.setInitialRegistration(renewal);
+        contact.onRegistered(Duration.ZERO);
     }
 }

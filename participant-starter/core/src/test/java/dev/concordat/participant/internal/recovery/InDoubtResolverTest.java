@@ -6,13 +6,13 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
-import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -40,7 +40,7 @@ class InDoubtResolverTest {
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
             resource.router(),
-            Clusters.of(new CoordinatorClient(new CoordinatorSettings(
+            TestDefaults.clusters(new CoordinatorClient(new CoordinatorSettings(
                             List.of(URI.create(coordinator.url())),
                             null,
                             Duration.ofSeconds(5),

@@ -14,7 +14,6 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
@@ -22,6 +21,7 @@ import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -206,7 +206,7 @@ class StartupRecoveryTest {
                         .branches(server)
                         .blocking(new Gid.Owner("concordat", new ParticipantName("bank"))),
                 owner,
-                Clusters.of(coordinators),
+                TestDefaults.clusters(coordinators),
                 Duration.ofSeconds(grace),
                 new StartupRecovery.Timing(
                         Duration.ZERO, Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofSeconds(age)))) {

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
-import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
@@ -61,7 +61,7 @@ class SuspensionsTest {
         try {
             URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
             Suspensions suspensions = new Suspensions(
-                    Clusters.of(
+                    TestDefaults.clusters(
                             new CoordinatorClient(new CoordinatorSettings(List.of(url), null, LIMIT, LIMIT, LIMIT))),
                     new ParticipantName("agency"));
 

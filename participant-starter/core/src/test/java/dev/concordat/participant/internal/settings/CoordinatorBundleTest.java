@@ -32,7 +32,7 @@ class CoordinatorBundleTest {
         SSLContext first = mock();
         SSLContext second = mock();
         bundles.registerBundle("mine", of(first));
-        CoordinatorBundle bundle = CoordinatorBundle.open(bundles, "mine");
+        CoordinatorBundle bundle = CoordinatorBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle");
         assertThat(bundle.get()).isSameAs(first);
 
         bundles.updateBundle("mine", of(second));
@@ -43,10 +43,10 @@ class CoordinatorBundleTest {
 
     @Test
     void missingBundleIsReported() {
-        assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine"))
+        assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("there is no SSL bundle");
-        assertThatThrownBy(() -> CoordinatorBundle.open(null, "mine"))
+        assertThatThrownBy(() -> CoordinatorBundle.open(null, "mine", "concordat.coordinator.ssl-bundle"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("there is no SSL bundle");
     }
@@ -55,7 +55,7 @@ class CoordinatorBundleTest {
     void unreadableBundleIsExplained() {
         bundles.registerBundle("mine", unreadable());
 
-        assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine"))
+        assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("wrong password");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class AsyncEdgeCasesTest {
 
     private final List<Optional<BranchScope>> seen = new ArrayList<>();
     private final List<Runnable> given = new ArrayList<>();
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofMillis(1),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import io.micrometer.context.ContextRegistry;
@@ -21,7 +22,7 @@ class BranchScopeAccessorTest {
     private final BranchScope scope = scope();
 
     private static BranchScope scope() {
-        return new BranchScope(
+        return TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ofMinutes(1),

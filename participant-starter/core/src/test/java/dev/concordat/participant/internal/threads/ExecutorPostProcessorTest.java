@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -44,7 +45,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 class ExecutorPostProcessorTest {
 
     private final ExecutorPostProcessor processor = new ExecutorPostProcessor(() -> Set.of("mine"), false);
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofMinutes(1),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -38,8 +38,8 @@ class BranchContextFilterTest {
     private final MockHttpServletResponse response = new MockHttpServletResponse();
 
     private BranchContextFilter filter(boolean admits) {
-        return new BranchContextFilter(
-                new IncomingCalls(new ParticipantName("bank"), scope -> admits ? null : "no slots", HashSet::new));
+        return new BranchContextFilter(TestDefaults.incomingCalls(
+                new ParticipantName("bank"), scope -> admits ? null : "no slots", HashSet::new));
     }
 
     private void serve(TransactionHeader header, FilterChain chain) throws Exception {

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.Withdrawal;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -33,7 +34,7 @@ import org.springframework.web.context.request.ServletWebRequest;
 class BranchesAsyncContextTest {
 
     private final BranchRegistry registry = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             registry,
             Duration.ofSeconds(20),

@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -49,7 +49,7 @@ class BranchesResponseTest {
         };
         List<Filter> filters = new ArrayList<>(List.of(outer));
         filters.add(new BranchContextFilter(
-                new IncomingCalls(new ParticipantName("bank"), scope -> null, Withdrawal.NONE)));
+                TestDefaults.incomingCalls(new ParticipantName("bank"), scope -> null, Withdrawal.NONE)));
         new MockFilterChain(servlet, filters.toArray(Filter[]::new)).doFilter(request, response);
     }
 

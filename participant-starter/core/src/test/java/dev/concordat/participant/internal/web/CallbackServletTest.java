@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-import dev.concordat.participant.internal.branch.ClusterLookup;
+import dev.concordat.participant.testapp.TestDefaults;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +29,7 @@ class CallbackServletTest {
         request.setContent("{\"coordinator\":\"concordat\",\"branches\":[]}".getBytes(StandardCharsets.UTF_8));
         MockHttpServletResponse response = new MockHttpServletResponse();
 
-        new CallbackServlet(new Callbacks(ClusterLookup.only("concordat"), null, mock(), null), () -> localOnly)
+        new CallbackServlet(new Callbacks(TestDefaults.onlyCluster("concordat"), null, mock(), null), () -> localOnly)
                 .doPost(request, response);
 
         assertThat(response.getStatus()).isEqualTo(status);

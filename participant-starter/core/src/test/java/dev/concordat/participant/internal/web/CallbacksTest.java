@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Limits;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ class CallbacksTest {
             1,
             Duration.ofSeconds(20));
     private final Callbacks callbacks =
-            new Callbacks(ClusterLookup.only("main"), () -> List.of("secret", "next"), phaseTwo, "bank-0");
+            new Callbacks(TestDefaults.onlyCluster("main"), () -> List.of("secret", "next"), phaseTwo, "bank-0");
 
     @AfterEach
     void stop() {
@@ -111,7 +111,7 @@ class CallbacksTest {
     void rejectsAMissingTokenUnlessNoneIsRequired() {
         assertThat(call(null, order("main", 1, "")).getStatusCode().value()).isEqualTo(401);
 
-        assertThat(new Callbacks(ClusterLookup.only("main"), null, phaseTwo, null)
+        assertThat(new Callbacks(TestDefaults.onlyCluster("main"), null, phaseTwo, null)
                         .handle("commit", null, order("main", 1, "").getBytes(StandardCharsets.UTF_8))
                         .getStatusCode()
                         .value())

@@ -283,11 +283,4 @@ class ForwardedRequestTest {
                 .hasMessageContaining("interrupted while forwarding a call");
         assertThat(Thread.interrupted()).isTrue();
     }
-
-    @Test
-    void serviceThatHoldsNothingKnowsNoHolder() {
-        assertThat(HolderLocator.NONE.mayHold()).isFalse();
-        assertThat(HolderLocator.NONE.isHeldLocally(HEADER.transaction())).isFalse();
-        assertThat(HolderLocator.NONE.findRemoteHolder(HEADER.transaction())).isEmpty();
-    }
 }

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.CommitResult;
@@ -94,7 +93,8 @@ class WebFuzzTest {
 
     @Test
     void aCallWithAnyHeaderIsServedOrRefused() {
-        BranchContextFilter filter = new BranchContextFilter(new IncomingCalls(BANK, scope -> null, Withdrawal.NONE));
+        BranchContextFilter filter =
+                new BranchContextFilter(TestDefaults.incomingCalls(BANK, scope -> null, Withdrawal.NONE));
         fuzz(HEADER, 60_000, (header, random) -> {
             MockHttpServletRequest request = new MockHttpServletRequest("POST", "/work");
             request.addHeader(TransactionHeader.NAME, header);
@@ -129,7 +129,7 @@ class WebFuzzTest {
     void anyCallbackIsExecutedOrRefused() {
         List<BranchKey> ordered = new ArrayList<>();
         try (PhaseTwo phaseTwo = new PhaseTwo(new Recording(ordered).router(), 1, Duration.ofMinutes(1))) {
-            Callbacks controller = new Callbacks(ClusterLookup.only("c"), null, phaseTwo, null);
+            Callbacks controller = new Callbacks(TestDefaults.onlyCluster("c"), null, phaseTwo, null);
             fuzz(BODY, 20_000, (body, random) -> {
                 ordered.clear();
                 byte[] bytes = body.getBytes(StandardCharsets.UTF_8);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
@@ -27,7 +28,8 @@ class SessionResetIT {
     private final JdbcFixture fixture = new JdbcFixture(PostgresServer.shared().createDatabase()).withTables();
 
     private static EnlistingConnection refusing(Connection pooled) {
-        OutsideWrites outside = new OutsideWrites(Mode.REFUSE, new CallSites(List.of()), System::nanoTime);
+        OutsideWrites outside =
+                new OutsideWrites(Mode.REFUSE, new CallSites(List.of()), System::nanoTime, ContextlessWork.lenient());
         outside.onApplicationReady();
         return new EnlistingConnection(
                 pooled,

@@ -14,8 +14,8 @@ import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
@@ -87,7 +87,7 @@ class LostPrepareResponseIT {
                 () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE),
                 () -> databases,
                 () -> callbacks,
-                OutsideWrites::allowed,
+                TestDefaults::allowedWrites,
                 IndependentPackages.DEFAULTS);
         EnlistingDataSource enlisting = new EnlistingDataSource(
                 new DelegatingDataSource(plain) {
@@ -98,7 +98,8 @@ class LostPrepareResponseIT {
                 },
                 enlistment);
         TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[10]);
-        BranchScope.Binding binding = new BranchScope(id, registry, Duration.ofSeconds(30), System::nanoTime).bind();
+        BranchScope.Binding binding = TestDefaults.scope(id, registry, Duration.ofSeconds(30), System::nanoTime)
+                .bind();
         try (Connection connection = enlisting.getConnection()) {
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {

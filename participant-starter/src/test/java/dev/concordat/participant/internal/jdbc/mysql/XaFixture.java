@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.HeldEnlistment;
@@ -16,7 +17,6 @@ import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -25,6 +25,7 @@ import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
@@ -82,14 +83,18 @@ final class XaFixture implements AutoCloseable {
                         new JdbcFenceJournal(connections, owner, Duration.ofMillis(200)),
                         callbacks,
                         new HeldTransactions(instance, 2, callbacks),
-                        new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO))),
+                        new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50))),
                 transaction -> null);
         databases.add(participating);
         this.resource = participating.resource();
         BranchSettings settings =
                 new BranchSettings(owner, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE);
         this.enlistment = new BranchEnlistment(
-                () -> settings, () -> databases, () -> callbacks, OutsideWrites::allowed, IndependentPackages.DEFAULTS);
+                () -> settings,
+                () -> databases,
+                () -> callbacks,
+                TestDefaults::allowedWrites,
+                IndependentPackages.DEFAULTS);
         this.dataSource = new EnlistingDataSource(pool, enlistment);
         this.jdbc = new JdbcTemplate(dataSource);
         this.local = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
@@ -108,7 +113,8 @@ final class XaFixture implements AutoCloseable {
     /** Runs a call of the key's transaction under the key's branch id, and returns the branches that it prepared. */
     static List<BranchKey> call(BranchKey key, PrepareMode mode, Runnable work) {
         BranchRegistry registry = BranchRegistry.ofCall(key.branch(), OWNER.participant());
-        BranchScope scope = new BranchScope(key.transaction(), registry, Duration.ofMinutes(1), System::nanoTime, mode);
+        BranchScope scope = new BranchScope(
+                key.transaction(), registry, Duration.ofMinutes(1), System::nanoTime, mode, OwningCluster.STANDARD);
         BranchScope.Binding binding = scope.bind();
         HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
         try {

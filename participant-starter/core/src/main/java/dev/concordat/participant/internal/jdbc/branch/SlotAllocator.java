@@ -42,15 +42,7 @@ public final class SlotAllocator {
      * @param maxWaiters maximum number of concurrent waiters per server. Each occupies a web server thread, and the
      *     phase-two callbacks that free the slots need one too
      */
-    public record Limits(int reserve, Duration maxWait, Duration minTimeout, int maxWaiters) {
-
-        private static final int DEFAULT_MAX_WAITERS = 50;
-
-        /** Limits the waiters to a quarter of a typical web server's threads. */
-        public Limits(int reserve, Duration maxWait, Duration minTimeout) {
-            this(reserve, maxWait, minTimeout, DEFAULT_MAX_WAITERS);
-        }
-    }
+    public record Limits(int reserve, Duration maxWait, Duration minTimeout, int maxWaiters) {}
 
     public SlotAllocator(Limits limits) {
         this.limits = limits;

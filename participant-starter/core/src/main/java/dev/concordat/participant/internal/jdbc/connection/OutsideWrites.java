@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,22 +40,12 @@ public final class OutsideWrites {
     private volatile boolean ready;
 
     /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
-    public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos) {
-        this(mode, sites, nanos, ContextlessWork.lenient());
-    }
-
-    /** Also takes the handling of tasks without a transaction context. */
     public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos, ContextlessWork contextless) {
         this.contextless = contextless;
         this.mode = mode;
         this.sites = sites;
         this.warned = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
-    }
-
-    /** Returns a policy that allows all writes. */
-    public static OutsideWrites allowed() {
-        return new OutsideWrites(Mode.ALLOW, new CallSites(List.of()), () -> 0);
     }
 
     /** Starts applying the policy. */

@@ -22,7 +22,8 @@ class SlotAllocatorTest {
     private final DatabaseIdentity full = new DatabaseIdentity("full", 1, 0);
     private final DatabaseIdentity sameServer = new DatabaseIdentity("full", 2, 0);
     private final DatabaseIdentity free = new DatabaseIdentity("free", 1, 0);
-    private final SlotAllocator gate = new SlotAllocator(new SlotAllocator.Limits(0, LONGEST, Duration.ofSeconds(5)));
+    private final SlotAllocator gate =
+            new SlotAllocator(new SlotAllocator.Limits(0, LONGEST, Duration.ofSeconds(5), 50));
 
     private void scan(DatabaseIdentity database, String... prepared) {
         gate.scan(database, () -> List.of(prepared), gids -> new SlotAllocator.ScanResult(1, gids));
@@ -59,7 +60,7 @@ class SlotAllocatorTest {
     @Test
     void waitingCallIsAdmittedByACheckThatItTriggers() throws Exception {
         SlotAllocator longTimeout =
-                new SlotAllocator(new SlotAllocator.Limits(0, Duration.ofMinutes(1), Duration.ofSeconds(5)));
+                new SlotAllocator(new SlotAllocator.Limits(0, Duration.ofMinutes(1), Duration.ofSeconds(5), 50));
         longTimeout.scan(full, () -> List.of("somebody's"), gids -> new SlotAllocator.ScanResult(1, gids));
         CompletableFuture<@Nullable String> call =
                 CompletableFuture.supplyAsync(() -> longTimeout.refusal(List.of(full), 0));

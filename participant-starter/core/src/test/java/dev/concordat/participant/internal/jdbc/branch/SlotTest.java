@@ -30,7 +30,7 @@ class SlotTest {
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(15);
 
     private final DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
-    private final SlotAllocator gate = new SlotAllocator(new SlotAllocator.Limits(0, LONG, Duration.ofSeconds(5)));
+    private final SlotAllocator gate = new SlotAllocator(new SlotAllocator.Limits(0, LONG, Duration.ofSeconds(5), 50));
 
     @BeforeEach
     void givenFiveSlots() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
 import dev.concordat.protocol.PrepareMode;
@@ -36,7 +37,8 @@ class EnlistingConnectionNoTransactionTest {
     EnlistingConnectionNoTransactionTest() throws SQLException {}
 
     private static OutsideWrites outside(Mode mode) {
-        return new OutsideWrites(mode, new CallSites(List.of("dev.concordat.participant")), () -> 0);
+        return new OutsideWrites(
+                mode, new CallSites(List.of("dev.concordat.participant")), () -> 0, ContextlessWork.lenient());
     }
 
     @BeforeEach

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -20,7 +21,8 @@ class OutsideWritesTest {
     private final SQLException readOnly = new SQLException("cannot execute INSERT", "25006");
 
     private static OutsideWrites ready(Mode mode) {
-        OutsideWrites writes = new OutsideWrites(mode, new CallSites(List.of("dev.concordat.participant")), () -> 0);
+        OutsideWrites writes = new OutsideWrites(
+                mode, new CallSites(List.of("dev.concordat.participant")), () -> 0, ContextlessWork.lenient());
         writes.onApplicationReady();
         return writes;
     }
@@ -47,7 +49,7 @@ class OutsideWritesTest {
 
     @Test
     void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).onWrite();
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient()).onWrite();
         ready(Mode.ALLOW).onWrite();
 
         assertThat(warnings(output)).isZero();
@@ -97,7 +99,7 @@ class OutsideWritesTest {
     void sendsNoQueryDuringStartupOrWhenNothingIsLogged() throws SQLException {
         ScriptedDatabase server = new ScriptedDatabase("app");
 
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0)
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient())
                 .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
         ready(Mode.REFUSE).beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
 

@@ -19,6 +19,7 @@ import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -58,7 +59,7 @@ class HeldTransactionTest {
     }
 
     private HeldWork work(BranchRegistry registry, String name) {
-        BranchScope scope = new BranchScope(ID, registry, Duration.ofSeconds(20), System::nanoTime);
+        BranchScope scope = TestDefaults.scope(ID, registry, Duration.ofSeconds(20), System::nanoTime);
         return new HeldWork(scope, new BranchId(name), held, false);
     }
 

@@ -23,6 +23,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.ClusterContact;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class BranchAdmissionTest {
     private final HeldTransactions held = mock();
     private final DatabaseEntry orders = member();
     private final BranchAdmission admission = new BranchAdmission(contact, slots, () -> List.of(orders));
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
             Duration.ofMinutes(1),
@@ -128,7 +129,7 @@ class BranchAdmissionTest {
         when(orders.checker().check()).thenReturn(vitals());
         BranchAdmission learning = new BranchAdmission(
                 contact,
-                new SlotAllocator(new SlotAllocator.Limits(8, Duration.ZERO, Duration.ZERO)),
+                new SlotAllocator(new SlotAllocator.Limits(8, Duration.ZERO, Duration.ZERO, 50)),
                 () -> List.of(orders));
         when(contact.isOpen()).thenReturn(true);
         assertThat(learning.admits(orders)).isTrue();

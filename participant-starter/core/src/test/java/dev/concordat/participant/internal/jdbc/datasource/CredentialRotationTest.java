@@ -43,7 +43,8 @@ class CredentialRotationTest {
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(DataSourceRegistry.class);
     private final List<Integer> sizes = new ArrayList<>();
-    private final SlotAllocator slots = new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO));
+    private final SlotAllocator slots =
+            new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50));
     private final Databases databases = new Databases(new ConnectionMetadataCache());
     private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,

@@ -20,13 +20,13 @@ import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
@@ -47,7 +47,8 @@ class DataSourceRegistryTest {
 
     private final List<String> events = new ArrayList<>();
     private final HeldTransactions held = mock();
-    private final SlotAllocator slots = new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO));
+    private final SlotAllocator slots =
+            new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50));
     private final Databases databases = new Databases(new ConnectionMetadataCache());
     private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,
@@ -329,9 +330,9 @@ class DataSourceRegistryTest {
                 () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE),
                 () -> databases,
                 JdbcDefaults::callbacks,
-                OutsideWrites::allowed,
+                TestDefaults::allowedWrites,
                 IndependentPackages.DEFAULTS);
-        BranchScope scope = new BranchScope(
+        BranchScope scope = TestDefaults.scope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(OWNER.participant(), false),
                 Duration.ofSeconds(30),

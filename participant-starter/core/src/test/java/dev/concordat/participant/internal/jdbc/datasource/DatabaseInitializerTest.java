@@ -8,12 +8,12 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -53,7 +53,7 @@ class DatabaseInitializerTest {
                 Duration.ofSeconds(30),
                 Duration.ofMillis(20),
                 Duration.ofSeconds(4));
-        return new DatabaseInitializer(() -> settings, () -> Clusters.of(mock()));
+        return new DatabaseInitializer(() -> settings, () -> TestDefaults.clusters(mock()));
     }
 
     @AfterEach

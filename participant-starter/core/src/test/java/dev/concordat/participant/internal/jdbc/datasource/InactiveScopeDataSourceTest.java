@@ -37,7 +37,7 @@ class InactiveScopeDataSourceTest {
             new DataSourceRegistry.Settings(
                     1,
                     Duration.ofSeconds(1),
-                    new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO)),
+                    new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50)),
                     Duration.ZERO));
 
     @BeforeEach

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -26,7 +27,7 @@ class RefusingDataSourceTest {
     private final RefusingDataSource h2 = new RefusingDataSource(
             new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", ""), "h2");
 
-    private final BranchScope scope = new BranchScope(
+    private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("trip"), false),
             Duration.ofMinutes(1),
