@@ -60,6 +60,7 @@
       <id>benchmark</id>
       <modules>
         <module>stack</module>
+        <module>benchmark/seata-server</module>
         <module>benchmark</module>
         <module>chaos</module>
       </modules>

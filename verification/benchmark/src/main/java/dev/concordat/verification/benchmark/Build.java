@@ -1,6 +1,6 @@
 package dev.concordat.verification.benchmark;
 
-import java.io.File;
+import dev.concordat.verification.support.LauncherJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +13,14 @@ import java.util.stream.Stream;
  *
  * @param tree the root of the source tree
  */
-record Build(Path tree) {
+public record Build(Path tree) {
 
-    static final Build CURRENT = new Build(Settings.REPOSITORY);
+    public static final Build CURRENT = new Build(Settings.REPOSITORY);
 
     private static final List<String> STARTER_MODULES = List.of("protocol", "db-migrations", "participant-starter");
 
     /** Returns the other version that {@code -Dbenchmark.baseline} names. */
-    static Optional<Build> baseline() {
+    public static Optional<Build> baseline() {
         return Optional.ofNullable(System.getProperty("benchmark.baseline")).map(tree -> new Build(Path.of(tree)));
     }
 
@@ -29,10 +29,8 @@ record Build(Path tree) {
     }
 
     /** Returns this JVM's class path, with the starter's jars taken from this build. */
-    List<Path> classPath() throws IOException {
-        List<Path> current = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(Path::of)
-                .toList();
+    public List<Path> classPath() throws IOException {
+        List<Path> current = LauncherJar.split(System.getProperty("java.class.path"));
         if (equals(CURRENT)) {
             return current;
         }

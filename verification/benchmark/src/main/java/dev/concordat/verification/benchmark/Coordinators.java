@@ -12,24 +12,15 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** A cluster of packaged coordinators with default settings, one process per node. */
-public final class Coordinators implements Subjects.Processes {
-
-    /** The name prefix of the cluster's processes. */
-    static final String NAME = "coordinator";
+public final class Coordinators implements AutoCloseable {
 
     /** The packaged coordinator. */
     public static final Path JAR = Build.CURRENT.coordinator();
-
-    /** A node remembers millions of finished transactions by the end of a run. */
-    private static final List<String> OPTIONS =
-            Stream.concat(Services.OPTIONS.stream(), Stream.of("-Xmx1g")).toList();
 
     private final ProcessReaper reaper;
     private final List<JavaProcess> nodes;
@@ -39,7 +30,7 @@ public final class Coordinators implements Subjects.Processes {
         this(count, Build.CURRENT);
     }
 
-    Coordinators(int count, Build build) {
+    public Coordinators(int count, Build build) {
         try {
             Path data = Files.createTempDirectory("concordat-benchmark-");
             this.reaper = ProcessReaper.start(data);
@@ -57,7 +48,7 @@ public final class Coordinators implements Subjects.Processes {
                                         name,
                                         List.of(),
                                         build.coordinator(),
-                                        OPTIONS,
+                                        Settings.JVM,
                                         List.of(
                                                 "--server.port=" + port,
                                                 "--concordat.node-id=" + name,
@@ -76,11 +67,6 @@ public final class Coordinators implements Subjects.Processes {
         }
     }
 
-    /** Returns the HTTP port of each node. */
-    public List<Integer> ports() {
-        return addresses().stream().map(URI::getPort).toList();
-    }
-
     /** Returns the leader's HTTP port. */
     public int leaderPort() {
         return await().until(new Cluster(nodes)::leader, Optional::isPresent)
@@ -89,17 +75,14 @@ public final class Coordinators implements Subjects.Processes {
                 .getPort();
     }
 
-    public List<URI> addresses() {
-        return nodes.stream().map(JavaProcess::url).toList();
-    }
-
     public String urls() {
-        return addresses().stream().map(URI::toString).collect(Collectors.joining(","));
+        return nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(","));
     }
 
-    /** Returns the processes by display name. */
-    public Map<String, ProcessHandle> processes() {
-        return Services.handles(NAME, nodes);
+    public List<ProcessHandle> processes() {
+        return nodes.stream()
+                .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
+                .toList();
     }
 
     @Override

@@ -1,8 +1,4 @@
-/**
- * Benchmarks for the cost of atomicity. Each {@link
- * dev.concordat.verification.benchmark.Subject} does the same work. The subjects alternate in short slices of one run,
- * so that a slowdown of the machine affects all of them.
- */
+/** What the benchmarks share: settings, reports and coordinators. */
 @NullMarked
 package dev.concordat.verification.benchmark;
 

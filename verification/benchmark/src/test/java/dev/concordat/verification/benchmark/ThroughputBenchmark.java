@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 /** Measures the commits per second of one coordinator and of three. */
 class ThroughputBenchmark {
 
-    private final Settings settings = Settings.ofSystem("1,64", 3, 2, 70);
+    private final Settings settings = Settings.ofSystem();
     private final Report report = new Report("throughput");
 
     @Test

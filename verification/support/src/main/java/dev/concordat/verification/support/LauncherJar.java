@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -17,16 +18,26 @@ public final class LauncherJar {
 
     /** Writes a jar that contains only a manifest, and returns its path. */
     public static Path write(Path jar, Class<?> mainClass) throws IOException {
+        return write(jar, mainClass.getName(), split(System.getProperty("java.class.path")));
+    }
+
+    /** Writes such a jar for another class path. */
+    public static Path write(Path jar, String mainClass, List<Path> classPath) throws IOException {
         Manifest manifest = new Manifest();
         Attributes main = manifest.getMainAttributes();
         main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        main.put(Attributes.Name.MAIN_CLASS, mainClass.getName());
+        main.put(Attributes.Name.MAIN_CLASS, mainClass);
         main.put(
                 Attributes.Name.CLASS_PATH,
-                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                        .map(entry -> Path.of(entry).toUri().toString())
-                        .collect(Collectors.joining(" ")));
+                classPath.stream().map(entry -> entry.toUri().toString()).collect(Collectors.joining(" ")));
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
         return jar;
+    }
+
+    /** Returns the entries of a class path. */
+    public static List<Path> split(String classPath) {
+        return Stream.of(classPath.strip().split(File.pathSeparator, -1))
+                .map(Path::of)
+                .toList();
     }
 }

@@ -50,11 +50,6 @@ final class CommitLoad {
                 "\"branches\":[" + branch.formatted(1, participant) + "," + branch.formatted(2, participant) + "]}";
     }
 
-    /** Sends one commit per request, spreading the callers over the ports. */
-    Result single(int callers, List<Integer> ports) throws InterruptedException {
-        return run(callers, 1, ports, connection -> commitOne(connection, branches));
-    }
-
     /** Sends the given number of commits per request. */
     Result batched(int callers, int batchSize, List<Integer> ports) throws InterruptedException {
         return run(callers, batchSize, ports, connection -> commitBatch(connection, batchSize, branches));

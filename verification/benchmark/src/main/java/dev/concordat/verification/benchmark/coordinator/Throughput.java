@@ -22,7 +22,7 @@ public final class Throughput {
     /** Sends the commits to the leader, as the starter does. */
     public static void measure(String name, Coordinators cluster, Settings settings, Duration warmUp, Report report)
             throws InterruptedException {
-        measure(name, cluster.processes().values(), List.of(cluster.leaderPort()), settings, warmUp, report);
+        measure(name, cluster.processes(), List.of(cluster.leaderPort()), settings, warmUp, report);
     }
 
     /** Warms the nodes up, spreading the callers over the ports, and reports the median slice. */

@@ -3,7 +3,6 @@ package dev.concordat.verification.benchmark.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.PollRequest;
-import dev.concordat.verification.benchmark.CoordinatorJar;
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.support.Jcmd;
 import java.io.IOException;
@@ -33,21 +32,15 @@ class IdlePollsBenchmark {
 
     @Test
     void measuresTheCostOfIdleInstances(@TempDir Path directory) throws Exception {
-        for (CoordinatorJar jar : CoordinatorJar.compared()) {
-            measure(jar, directory.resolve(jar.name()));
-        }
-    }
-
-    private void measure(CoordinatorJar jar, Path directory) throws Exception {
         failed.set(0);
-        try (SmallNode node = SmallNode.start(jar.path(), directory, "-Xmx512m");
+        try (SmallNode node = SmallNode.start(directory, "-Xmx512m");
                 ExecutorService instances = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 IntStream.range(0, INSTANCES).forEach(i -> instances.execute(() -> renew(node, i)));
-                long before = measureHeap(jar.name() + ", leases alone", node);
+                long before = measureHeap("Leases alone", node);
                 IntStream.range(0, INSTANCES).forEach(i -> instances.execute(() -> poll(node, i)));
-                long after = measureHeap(jar.name() + ", leases and polls", node);
-                report.add("%s: the polls take %d MB".formatted(jar.name(), (after - before) >> 20));
+                long after = measureHeap("Leases and polls", node);
+                report.add("The polls take %d MB".formatted((after - before) >> 20));
                 assertThat(failed).hasValue(0);
             } finally {
                 instances.shutdownNow();

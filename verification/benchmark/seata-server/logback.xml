@@ -1,0 +1,6 @@
+<!-- Seata's own configuration logs every transaction, and Concordat's does not. -->
+<configuration>
+  <include resource="org/springframework/boot/logging/logback/defaults.xml"/>
+  <include resource="org/springframework/boot/logging/logback/console-appender.xml"/>
+  <root level="WARN"><appender-ref ref="CONSOLE"/></root>
+</configuration>

@@ -1,0 +1,100 @@
+package dev.concordat.verification.benchmark.app;
+
+import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/** Runs as a service with one database, or as the caller, which has both. */
+@SpringBootConfiguration(proxyBeanMethods = false)
+@EnableAutoConfiguration
+@EnableConfigurationProperties(Bank.Setup.class)
+@Import(BankController.class)
+public class Bank {
+
+    /** The product that a process uses. */
+    public enum Mode {
+        PLAIN,
+        CONCORDAT,
+        SEATA,
+        NARAYANA
+    }
+
+    @ConfigurationProperties("bank")
+    record Setup(
+            Mode mode,
+            String name,
+            String directory,
+            List<String> databases,
+            String user,
+            @DefaultValue("") String password,
+            @DefaultValue List<String> services) {}
+
+    public static void main(String[] arguments) {
+        SpringApplication.run(Bank.class, arguments);
+    }
+
+    @Bean
+    Product product(Setup setup, ObjectProvider<GlobalTransactionTemplate> templates)
+            throws CoreEnvironmentBeanException {
+        SingletonSupplier<GlobalTransactionTemplate> template = SingletonSupplier.of(templates::getObject);
+        return switch (setup.mode()) {
+            case PLAIN -> Runnable::run;
+            case CONCORDAT ->
+                work -> template.obtain().execute(transaction -> {
+                    work.run();
+                    return true;
+                });
+            case SEATA -> new Seata(setup.name());
+            case NARAYANA -> new Narayana(setup.directory());
+        };
+    }
+
+    @Bean
+    WebMvcConfigurer interceptors(Product product) {
+        return new WebMvcConfigurer() {
+            @Override
+            public void addInterceptors(InterceptorRegistry registry) {
+                if (product instanceof HandlerInterceptor interceptor) {
+                    registry.addInterceptor(interceptor);
+                }
+            }
+        };
+    }
+
+    @Bean
+    DataSource first(Product product, Setup setup) throws SQLException {
+        return product.createDataSource(setup.databases().get(0), setup.user(), setup.password());
+    }
+
+    @Bean
+    @ConditionalOnProperty("bank.services")
+    DataSource second(Product product, Setup setup) throws SQLException {
+        return product.createDataSource(setup.databases().get(1), setup.user(), setup.password());
+    }
+
+    /** With the default of five connections per service, most callers would wait. */
+    @Bean
+    HttpComponentsClientHttpRequestFactoryBuilder connections() {
+        return ClientHttpRequestFactoryBuilder.httpComponents()
+                .withConnectionManagerCustomizer(manager ->
+                        manager.setMaxConnPerRoute(Product.POOL_SIZE).setMaxConnTotal(2 * Product.POOL_SIZE));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.concordat.verification.benchmark.app;
+
+import io.seata.core.context.RootContext;
+import io.seata.core.exception.TransactionException;
+import io.seata.core.model.GlobalStatus;
+import io.seata.rm.RMClient;
+import io.seata.rm.datasource.xa.DataSourceProxyXA;
+import io.seata.tm.TMClient;
+import io.seata.tm.api.GlobalTransaction;
+import io.seata.tm.api.GlobalTransactionContext;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.servlet.HandlerInterceptor;
+
+/** Seata's XA mode, through its API, because the starter of this version predates Spring Boot 4. */
+final class Seata implements Product, HandlerInterceptor {
+
+    private static final String GROUP = "default_tx_group";
+
+    Seata(String application) {
+        TMClient.init(application, GROUP);
+        RMClient.init(application, GROUP);
+    }
+
+    @Override
+    public void runAtomically(Runnable work) throws TransactionException {
+        GlobalTransaction global = GlobalTransactionContext.createNew();
+        global.begin();
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            global.rollback();
+            throw e;
+        }
+        global.commit();
+        if (global.getLocalStatus() != GlobalStatus.Committed) {
+            throw new IllegalStateException("The commit returned " + global.getLocalStatus());
+        }
+    }
+
+    @Override
+    public DataSource createDataSource(String url, String user, String password) throws SQLException {
+        return new DataSourceProxyXA(Product.super.createDataSource(url, user, password));
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return Map.of(RootContext.KEY_XID, Objects.requireNonNull(RootContext.getXID()));
+    }
+
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+        RootContext.bind(request.getHeader(RootContext.KEY_XID));
+        return true;
+    }
+
+    @Override
+    public void afterCompletion(
+            HttpServletRequest request, HttpServletResponse response, Object handler, @Nullable Exception failure) {
+        RootContext.unbind();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.concordat.verification.benchmark.comparison;
+
+import dev.concordat.verification.benchmark.comparison.Deployment.Slice;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Formats the medians of one case as Markdown. Each ratio is to the first subject's slice of the same round. */
+final class Table {
+
+    private final LinkedHashMap<String, List<Slice>> subjects = new LinkedHashMap<>();
+
+    void add(String subject, Slice slice) {
+        subjects.computeIfAbsent(subject, name -> new ArrayList<>()).add(slice);
+    }
+
+    String markdown() {
+        return subjects.entrySet().stream()
+                .map(subject -> row(subject.getKey(), subject.getValue()))
+                .collect(Collectors.joining(
+                        "",
+                        "| | transfers/s | ratio (range) | p50 ms | p99 ms | CPU ms per transfer | failed |\n|---|---|---|---|---|---|---|\n",
+                        ""));
+    }
+
+    private String row(String subject, List<Slice> slices) {
+        List<Slice> reference = subjects.sequencedValues().getFirst();
+        double[] ratios = IntStream.range(0, slices.size())
+                .mapToDouble(round -> slices.get(round).result().perSecond()
+                        / reference.get(round).result().perSecond())
+                .sorted()
+                .toArray();
+        return String.format(
+                Locale.ROOT,
+                "| %s | %.0f | %.2f (%.2f to %.2f) | %.1f | %.0f | %s | %d |%n",
+                subject,
+                median(slices, slice -> slice.result().perSecond()),
+                ratios[ratios.length / 2],
+                ratios[0],
+                ratios[ratios.length - 1],
+                median(slices, slice -> slice.result().p50()),
+                median(slices, slice -> slice.result().p99()),
+                slices.getFirst().cpu().keySet().stream()
+                        .map(kind -> cpu(slices, kind))
+                        .collect(Collectors.joining(", ")),
+                slices.stream().mapToInt(slice -> slice.result().failures()).sum());
+    }
+
+    private static String cpu(List<Slice> slices, String kind) {
+        return String.format(Locale.ROOT, "%s %.3f", kind, median(slices, slice -> slice.cpu()
+                .getOrDefault(kind, 0.0)));
+    }
+
+    private static double median(List<Slice> slices, ToDoubleFunction<Slice> metric) {
+        return slices.stream().mapToDouble(metric).sorted().toArray()[slices.size() / 2];
+    }
+}
