@@ -221,7 +221,7 @@ final class DeliveryPlan {
                 queue.instanceSelector.recordFailure(deliveryCall.address(), now);
                 skipInstance(deliveryCall, now);
             }
-            queue.onCallCompleted();
+            queue.onCallCompleted(deliveryCall);
             reschedule(queue, now);
         }
         return reports;

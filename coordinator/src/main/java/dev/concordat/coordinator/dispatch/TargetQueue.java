@@ -35,6 +35,7 @@ final class TargetQueue {
     private final TreeSet<PendingDelivery> waiting = new TreeSet<>(PendingDelivery.BY_DUE);
     private long blockedUntil;
     private int callsInFlight;
+    private int branchesInFlight;
     private int branchCount;
     private boolean hasUnreachable;
 
@@ -74,6 +75,7 @@ final class TargetQueue {
             return new DueWork(null, List.of(), obsolete);
         }
         callsInFlight++;
+        branchesInFlight += batch.size();
         return new DueWork(new DeliveryCall(callTarget, address, batch), List.of(), obsolete);
     }
 
@@ -85,7 +87,9 @@ final class TargetQueue {
         if (isProbing()) {
             return Math.max(Math.min(now, waiting.first().dueAt), blockedUntil);
         }
-        boolean mayLinger = callsInFlight > 0 && waiting.size() < settings.maxBatch();
+        // While each branch can have a call of its own, waiting would only keep its rows locked.
+        boolean needsBatch = branchesInFlight + waiting.size() > settings.maxConcurrentCalls();
+        boolean mayLinger = callsInFlight > 0 && needsBatch && waiting.size() < settings.maxBatch();
         return Math.max(waiting.first().dueAt + (mayLinger ? LINGER_MILLIS : 0), blockedUntil);
     }
 
@@ -160,7 +164,8 @@ final class TargetQueue {
         return branchCount == 0 && callsInFlight == 0;
     }
 
-    void onCallCompleted() {
+    void onCallCompleted(DeliveryCall call) {
+        branchesInFlight -= call.deliveries().size();
         callsInFlight--;
         if (!isProbing()) {
             blockedUntil = 0;

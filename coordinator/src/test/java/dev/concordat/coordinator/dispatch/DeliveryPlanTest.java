@@ -85,21 +85,33 @@ class DeliveryPlanTest {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             DeliveryCall first = only();
-            core.commit(prepared("1", "bank-a"));
-            core.commit(prepared("1", "bank-a"));
-            loadAll();
+            commit(4);
             assertThat(next()).isEmpty();
 
             String transaction = first.deliveries().getFirst().transaction().value();
             finish(first, new CallResult.Responded(List.of(new BranchResult(transaction, "1", "done", null))));
 
-            assertThat(only().deliveries()).hasSize(2);
+            assertThat(only().deliveries()).hasSize(4);
+        }
+
+        private void commit(int transactions) {
+            for (int i = 0; i < transactions; i++) {
+                core.commit(prepared("1", "bank-a"));
+            }
+            loadAll();
+        }
+
+        @Test
+        void fewDeliveriesDoNotWaitForEachOther() {
+            for (int i = 0; i < 4; i++) {
+                commit(1);
+                assertThat(only().deliveries()).hasSize(1);
+            }
         }
 
         @Test
         void slowCallDelaysOtherDeliveriesOnlyBriefly() {
-            core.commit(prepared("1", "bank-a"));
-            loadAll();
+            commit(4);
             only();
             core.commit(prepared("1", "bank-a"));
             loadAll();

@@ -23,9 +23,6 @@ final class CommitGroups {
     /** The length assumed for one commit in a request. Unit tests cover the limit on the body size. */
     private static final int LENGTH = 200;
 
-    /** The starter sends more requests concurrently only if one hangs. */
-    private static final int MAX_IN_FLIGHT = 1;
-
     private final SimulationContext context;
     private final SimulatedClient client;
     private final CommitBatchPlan<QueuedCommit> plan;
@@ -58,7 +55,8 @@ final class CommitGroups {
     CommitGroups(SimulationContext context, SimulatedClient client) {
         this.context = context;
         this.client = client;
-        this.plan = new CommitBatchPlan<>(MAX_IN_FLIGHT);
+        // With the starter's limit, a seed's few transactions would hardly ever form a group.
+        this.plan = new CommitBatchPlan<>(context.polling == null ? 1 : 2);
     }
 
     void submit(

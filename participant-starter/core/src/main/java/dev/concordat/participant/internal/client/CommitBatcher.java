@@ -25,10 +25,10 @@ final class CommitBatcher {
 
     /**
      * The limit on concurrent requests. A batch gets its response when its slowest commit is complete, so the limit
-     * covers all requests that can start within {@link AwaitHeader#LONGEST}, one per {@link CommitBatchPlan#MAX_LINGER}. A
+     * covers all requests that can start within {@link AwaitHeader#LONGEST}: the unbatched ones, and one per {@link CommitBatchPlan#MAX_LINGER}. A
      * hanging participant then cannot block commits that do not involve it.
      */
-    static final int MAX_IN_FLIGHT = 10;
+    static final int MAX_IN_FLIGHT = 10 + CommitBatchPlan.MAX_UNBATCHED;
 
     private final LongSupplier nanos;
     private final Sender sender;

@@ -23,14 +23,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a long poll open at the coordinators and executes the orders that it returns. Each slot is a thread that polls, executes, and
- * reports with its next poll. An idle instance has one poll open; a busy one has two, so that an order costs one request and one that
+ * reports with its next poll. An idle instance has one poll open; a busy one has several, so that an order costs one request and one that
  * takes long holds up no other. Thread-safe.
  */
 final class OrderPoller {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderPoller.class);
 
-    private static final int MAX_OPEN_POLLS = 2;
+    /** One for each order that the leader sends concurrently, and a spare. A slot beyond it costs a new thread per order. */
+    private static final int MAX_OPEN_POLLS = 5;
+
+    private static final int ATTEMPTS_PER_NODE = 2;
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(100);
     private static final long FIRST_PAUSE_MILLIS = 25;
     private static final long MAX_PAUSE_MILLIS = 500;
@@ -213,7 +216,7 @@ final class OrderPoller {
         openSlots.remove(request.slot());
         if (!running
                 || request.idle() != null
-                || (failures > client.nodeCount() * MAX_OPEN_POLLS && !openSlots.isEmpty())) {
+                || (failures > client.nodeCount() * ATTEMPTS_PER_NODE && !openSlots.isEmpty())) {
             return null;
         }
         if (request.timeout() == null && failures <= client.nodeCount()) {

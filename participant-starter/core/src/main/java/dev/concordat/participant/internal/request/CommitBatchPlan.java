@@ -9,10 +9,10 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches commits for one node into shared requests, and interprets the response for each commit. If no request is in
- * flight, a commit is sent immediately and alone. Commits that arrive in the meantime are sent together when that
- * request returns, or after {@link #MAX_LINGER}, so that a hanging request does not block them. The group size therefore
- * follows the load, and no commit waits for a group to fill.
+ * Batches commits for one node into shared requests, and interprets the response for each commit. While few commits are
+ * outstanding, each is sent immediately, because a request returns only after phase two and their rows stay locked meanwhile.
+ * Otherwise they are sent together when a request returns, or after {@link #MAX_LINGER}, so that a hanging request does not block
+ * them. The group size therefore follows the load, and no commit waits for a group to fill.
  *
  * <p>Pure apart from its own fields: monotonic clock readings, commits and responses are arguments. Not thread-safe.
  *
@@ -26,6 +26,9 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
     /** How long a commit waits for an earlier request to return, if the limit allows another request in flight. */
     public static final Duration MAX_LINGER = Duration.ofMillis(50);
 
+    /** Up to this many commits, in flight or waiting, none waits for another. */
+    public static final int MAX_UNBATCHED = 4;
+
     private static final int OK = 200;
 
     /** Overhead per commit in bytes, in addition to its own request. */
@@ -34,6 +37,7 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
     private final int maxInFlight;
     private final Queue<C> waiting = new ArrayDeque<>();
     private int inFlight;
+    private int commitsInFlight;
     private long lastSent;
     private @Nullable Long batchingDisabledUntil;
 
@@ -91,6 +95,7 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
         }
         if (!batch.isEmpty()) {
             inFlight++;
+            commitsInFlight += batch.size();
             lastSent = now;
         }
         return batch;
@@ -106,12 +111,15 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
     }
 
     private long remainingLinger(long now) {
-        return inFlight == 0 ? 0 : Math.max(0, lastSent + MAX_LINGER.toNanos() - now);
+        return inFlight == 0 || commitsInFlight + waiting.size() <= MAX_UNBATCHED
+                ? 0
+                : Math.max(0, lastSent + MAX_LINGER.toNanos() - now);
     }
 
     /** Records the result of a group's request, which allows further requests. */
     public Disposition onResult(List<C> batch, RequestResult result, long now) {
         inFlight--;
+        commitsInFlight -= batch.size();
         if (batch.size() == 1 || result instanceof RequestResult.NotDelivered) {
             return Disposition.SHARED_RESULT;
         }

@@ -73,6 +73,14 @@ class CommitBatcherTest {
         return IntStream.range(from, to).mapToObj(i -> submit("t" + i)).toList();
     }
 
+    /** Leaves one request in flight, the only one in {@link #sent}, with so many commits that further ones wait. */
+    private void occupy() {
+        submit(-2 * CommitBatchPlan.MAX_UNBATCHED, 0);
+        List<SentRequest> singles = List.copyOf(sent);
+        sent.clear();
+        singles.forEach(single -> single.response().complete(committed()));
+    }
+
     private SentRequest last() {
         return sent.get(sent.size() - 1);
     }
@@ -90,18 +98,19 @@ class CommitBatcherTest {
     }
 
     @Test
-    void commitIsSentAloneImmediatelyIfNoneIsInFlight() {
-        submit(0, 1);
+    void fewCommitsDoNotWaitForEachOther() {
+        submit(0, 4);
         last().response().complete(committed());
-        submit(1, 2);
+        submit(4, 5);
 
-        assertThat(sent).extracting(SentRequest::path).containsExactly("alone", "alone");
+        assertThat(sent).extracting(SentRequest::path).hasSize(5).containsOnly("alone");
         assertThat(scheduled).isEmpty();
     }
 
     @Test
     void waitingCommitsAreBatchedWhenTheResponseArrives() {
-        submit(0, 4);
+        occupy();
+        submit(1, 4);
         assertThat(sent).hasSize(1);
 
         sent.get(0).response().complete(committed());
@@ -114,7 +123,8 @@ class CommitBatcherTest {
     /** The request's connection may be dead without any notification. */
     @Test
     void hangingRequestBlocksNoOtherCommit() {
-        submit(0, 3);
+        occupy();
+        submit(1, 3);
         advance(CommitBatchPlan.MAX_LINGER.minusNanos(1));
         assertThat(sent).hasSize(1);
 
@@ -130,8 +140,8 @@ class CommitBatcherTest {
         CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitBatcher.MAX_IN_FLIGHT);
         CommitBatchPlan.Item commit = mock();
         when(commit.isAwaited()).thenReturn(true);
-        plan.add(commit);
-        assertThat(plan.next(0)).hasSize(1);
+        IntStream.range(0, 4).forEach(i -> plan.add(commit));
+        assertThat(plan.next(0)).hasSize(4);
         plan.add(commit);
         assertThat(plan.next(CommitBatchPlan.MAX_LINGER.toNanos() - 1)).isEmpty();
 
@@ -153,7 +163,8 @@ class CommitBatcherTest {
 
     @Test
     void batchIsLimitedToTheCountThatANodeAccepts() {
-        submit(0, 1 + Limits.MAX_COMMITS + 2);
+        occupy();
+        submit(0, Limits.MAX_COMMITS + 2);
 
         sent.get(0).response().complete(committed());
         assertThat(last().transactions()).hasSize(Limits.MAX_COMMITS);
@@ -164,19 +175,19 @@ class CommitBatcherTest {
 
     @Test
     void batchIsLimitedByTheBodySize() {
-        submit(0, 1);
+        occupy();
         var large = submit("large", Limits.MAX_BODY_BYTES / 2);
         var larger = submit("larger", Limits.MAX_BODY_BYTES / 2);
 
         sent.get(0).response().complete(committed());
 
-        assertThat(last().transactions()).containsExactly("large");
+        assertThat(sent.get(1).transactions()).containsExactly("large");
         assertThat(List.of(large, larger)).noneMatch(CompletableFuture::isDone);
     }
 
     @Test
     void commitCancelledBeforeSendingIsRemoved() {
-        submit(0, 1);
+        occupy();
         submit("given up").cancel(true);
         var wanted = submit("wanted");
 
@@ -186,7 +197,7 @@ class CommitBatcherTest {
         assertThat(wanted).isNotDone();
     }
 
-    /** The batch of three commits that follows the first commit. */
+    /** The batch of three commits that follows the first request. */
     @Nested
     class Batch {
 
@@ -194,7 +205,7 @@ class CommitBatcherTest {
         private final SentRequest group;
 
         Batch() {
-            submit(0, 1);
+            occupy();
             replies = submit(4, 7);
             sent.get(0).response().complete(committed());
             group = last();
@@ -253,7 +264,7 @@ class CommitBatcherTest {
             assertThat(sent)
                     .hasSize(15)
                     .filteredOn(each -> each.path().equals("/v1/commits"))
-                    .hasSize(1);
+                    .hasSize(2);
 
             now.addAndGet(CommitBatchPlan.BATCHING_BACKOFF.toNanos());
             submit(20, 22);
