@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class GroupCommit implements Proposer {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private final BooleanSupplier isOnlyCaller;
-    private final Executor lingerExecutor;
+    private final ObjLongConsumer<Runnable> lingerTimer;
     private final Duration appendTimeout;
     private final AtomicBoolean lingerScheduled = new AtomicBoolean();
 
@@ -84,30 +85,31 @@ public final class GroupCommit implements Proposer {
                 log,
                 flushExecutor,
                 isOnlyCaller,
-                CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS, flushExecutor),
+                (task, nanos) -> CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, flushExecutor)
+                        .execute(task),
                 APPEND_TIMEOUT);
     }
 
     /**
      * Creates a proposer with explicit timing.
      *
-     * @param lingerExecutor like {@code flushExecutor}, but delayed by {@link #LINGER}
+     * @param lingerTimer like {@code flushExecutor}, but with a delay in nanoseconds
      * @param appendTimeout the timeout after which the outcome of an entry counts as unknown
      */
     GroupCommit(
             ReplicatedLog log,
             Executor flushExecutor,
             BooleanSupplier isOnlyCaller,
-            Executor lingerExecutor,
+            ObjLongConsumer<Runnable> lingerTimer,
             Duration appendTimeout) {
         this.log = log;
         this.flushExecutor = flushExecutor;
         this.isOnlyCaller = isOnlyCaller;
-        this.lingerExecutor = lingerExecutor;
+        this.lingerTimer = lingerTimer;
         this.appendTimeout = appendTimeout;
     }
 
-    private record QueuedCommand(Command command, CompletableFuture<Reply> reply) {}
+    private record QueuedCommand(Command command, CompletableFuture<Reply> reply, long queuedAt) {}
 
     @Override
     public CompletableFuture<Reply> submit(Command command) {
@@ -139,7 +141,7 @@ public final class GroupCommit implements Proposer {
     public CompletableFuture<Reply> submitWithLinger(Command command) {
         CompletableFuture<Reply> reply = enqueue(command);
         if (queue.size() < MAX_BATCH_SIZE) {
-            scheduleFlush(lingerExecutor, lingerScheduled);
+            scheduleLinger();
         } else {
             requestFlush();
         }
@@ -149,7 +151,7 @@ public final class GroupCommit implements Proposer {
     private void requestFlush() {
         flushDue.set(true);
         if (inFlight.get() < MAX_ENTRIES_IN_FLIGHT) {
-            scheduleFlush(flushExecutor, flushScheduled);
+            scheduleFlush();
         }
     }
 
@@ -160,7 +162,7 @@ public final class GroupCommit implements Proposer {
                     new UnavailableException("not every node can read this command yet", null));
         }
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        if (!queue.offer(new QueuedCommand(command, reply))) {
+        if (!queue.offer(new QueuedCommand(command, reply, System.nanoTime()))) {
             return CompletableFuture.failedFuture(
                     new OverloadedException(MAX_QUEUED + " commands are waiting for the log"));
         }
@@ -168,14 +170,36 @@ public final class GroupCommit implements Proposer {
     }
 
     /** Schedules one send for all commands that arrive before it runs. */
-    private void scheduleFlush(Executor executor, AtomicBoolean scheduled) {
-        if (queue.isEmpty() || !scheduled.compareAndSet(false, true)) {
+    private void scheduleFlush() {
+        if (queue.isEmpty() || !flushScheduled.compareAndSet(false, true)) {
             return;
         }
         try {
-            executor.execute(() -> runScheduledFlush(scheduled));
+            flushExecutor.execute(() -> runScheduledFlush(flushScheduled));
         } catch (RuntimeException | Error error) {
-            runScheduledFlush(scheduled);
+            runScheduledFlush(flushScheduled);
+        }
+    }
+
+    /** Sets the timer for the oldest command. If that leaves with an urgent one, the timer starts no entry for later ones. */
+    private void scheduleLinger() {
+        QueuedCommand oldest = queue.peek();
+        if (oldest == null || !lingerScheduled.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            lingerTimer.accept(() -> endLinger(oldest), oldest.queuedAt() + LINGER.toNanos() - System.nanoTime());
+        } catch (RuntimeException | Error error) {
+            runScheduledFlush(lingerScheduled);
+        }
+    }
+
+    private void endLinger(QueuedCommand oldest) {
+        if (oldest.equals(queue.peek())) {
+            runScheduledFlush(lingerScheduled);
+        } else {
+            lingerScheduled.set(false);
+            scheduleLinger();
         }
     }
 

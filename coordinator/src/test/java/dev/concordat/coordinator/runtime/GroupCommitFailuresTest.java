@@ -55,7 +55,7 @@ class GroupCommitFailuresTest {
     void unresponsiveLogYieldsAnIndeterminateOutcome() {
         EndingLog log = new EndingLog(new CompletableFuture<>());
         GroupCommit withShortTimeout =
-                new GroupCommit(log, Runnable::run, () -> false, Runnable::run, Duration.ofMillis(20));
+                new GroupCommit(log, Runnable::run, () -> false, (task, delay) -> task.run(), Duration.ofMillis(20));
 
         assertThatThrownBy(() -> withShortTimeout.submit(COMMAND).join())
                 .hasCauseInstanceOf(IndeterminateException.class)

@@ -108,7 +108,8 @@ class GroupCommitTest {
     void soleCallerNeedsAFlushTaskOnlyIfAnotherArrivesBeforeItWaits(boolean staysAlone) {
         List<Runnable> ready = new ArrayList<>();
         AtomicBoolean alone = new AtomicBoolean(true);
-        GroupCommit proposer = new GroupCommit(log, ready::add, alone::get, never -> {}, Duration.ofMinutes(1));
+        GroupCommit proposer =
+                new GroupCommit(log, ready::add, alone::get, (never, delay) -> {}, Duration.ofMinutes(1));
         var reply = proposer.submitBeforeFlush(new Command.AdvanceTime());
 
         alone.set(staysAlone);
@@ -123,8 +124,8 @@ class GroupCommitTest {
     @Test
     void unawaitedCommandJoinsTheNextEntry() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout =
-                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(
+                log, Runnable::run, () -> false, (task, delay) -> later.add(task), Duration.ofMinutes(1));
 
         var first = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         var second = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
@@ -138,10 +139,27 @@ class GroupCommitTest {
     }
 
     @Test
+    void timerOfACommandThatHasLeftStartsNoEntry() {
+        List<Runnable> later = new ArrayList<>();
+        GroupCommit proposer = new GroupCommit(
+                log, Runnable::run, () -> false, (task, delay) -> later.add(task), Duration.ofMinutes(1));
+        var first = proposer.submitWithLinger(new Command.AdvanceTime());
+        var urgent = proposer.submit(new Command.AdvanceTime());
+        var next = proposer.submitWithLinger(new Command.AdvanceTime());
+
+        later.removeFirst().run();
+        assertThat(log.groupSizes()).containsExactly(2);
+
+        later.removeFirst().run();
+        log.finishAll();
+        assertThat(List.of(first, urgent, next)).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void unawaitedCommandGetsItsOwnEntryAfterADelay() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout =
-                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(
+                log, Runnable::run, () -> false, (task, delay) -> later.add(task), Duration.ofMinutes(1));
 
         var alone = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         later.removeFirst().run();
@@ -162,8 +180,8 @@ class GroupCommitTest {
     @Test
     void completionOfAnotherEntryDoesNotFlushUnawaitedCommands() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout =
-                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(
+                log, Runnable::run, () -> false, (task, delay) -> later.add(task), Duration.ofMinutes(1));
         var commit = withLongTimeout.submit(new Command.AdvanceTime());
         var acknowledgement = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
 
@@ -179,8 +197,8 @@ class GroupCommitTest {
     @Test
     void overdueCommandIsAppendedOnceTheLogIsIdle() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout =
-                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(
+                log, Runnable::run, () -> false, (task, delay) -> later.add(task), Duration.ofMinutes(1));
         for (int i = 0; i < GroupCommit.MAX_ENTRIES_IN_FLIGHT; i++) {
             var unused = withLongTimeout.submit(new Command.AdvanceTime());
         }
@@ -195,7 +213,7 @@ class GroupCommitTest {
     @Test
     void fullGroupIsAppendedWithoutDelay() {
         GroupCommit withLongTimeout =
-                new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
+                new GroupCommit(log, Runnable::run, () -> false, (never, delay) -> {}, Duration.ofMinutes(1));
 
         for (int i = 0; i < GroupCommit.MAX_BATCH_SIZE; i++) {
             var unused = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
