@@ -2,12 +2,10 @@ package dev.concordat.participant.internal.jdbc.pool;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
-import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.time.Duration;
 import javax.sql.DataSource;
 
 /** The dedicated pool wherever HikariCP is on the class path, whichever pool the application uses. */
@@ -15,14 +13,10 @@ final class DedicatedHikariPool extends HikariDataSource implements DedicatedPoo
 
     private static final long MIN_TIMEOUT_MILLIS = 250;
 
-    private final Duration requestTimeout;
-
-    private DedicatedHikariPool(Duration requestTimeout) {
-        this.requestTimeout = requestTimeout;
-    }
+    private DedicatedHikariPool() {}
 
     static DedicatedPool create(Settings settings, ApplicationPool application, DataSource connections) {
-        DedicatedHikariPool pool = new DedicatedHikariPool(application.connectionTimeout());
+        DedicatedHikariPool pool = new DedicatedHikariPool();
         pool.setPoolName(settings.name());
         pool.setDataSource(connections);
         // Not used to connect. With it, HikariCP sets network timeouts on the calling thread, which Connector/J needs.
@@ -41,23 +35,15 @@ final class DedicatedHikariPool extends HikariDataSource implements DedicatedPoo
         return pool;
     }
 
-    /**
-     * A request in a global transaction has no retry, so it waits as long as for the application's pool, unless the
-     * database has refused a connection or the transaction has timed out.
-     */
+    /** HikariCP's timeout has a cause if the database has refused a connection, and waiting longer would not help. */
     @Override
     public Connection getConnection() throws SQLException {
-        long start = System.nanoTime();
+        TransactionWait wait = new TransactionWait();
         while (true) {
             try {
                 return super.getConnection();
             } catch (SQLException e) {
-                if (!(e instanceof SQLTransientConnectionException)
-                        || e.getCause() != null
-                        || Duration.ofNanos(System.nanoTime() - start).compareTo(requestTimeout) >= 0
-                        || BranchScope.current()
-                                .map(scope -> scope.timeLeft().isZero())
-                                .orElse(true)) {
+                if (!(e instanceof SQLTransientConnectionException) || e.getCause() != null || !wait.continues()) {
                     throw new NoConnectionException(e);
                 }
             }

@@ -53,8 +53,11 @@ final class SimplePool extends AbstractDataSource implements DedicatedPool {
 
     private void acquirePermit() throws SQLException {
         try {
-            if (closed || !permits.tryAcquire(settings.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new NoConnectionException(settings.name() + ": no connection is available");
+            TransactionWait wait = new TransactionWait();
+            while (closed || !permits.tryAcquire(settings.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+                if (closed || !wait.continues()) {
+                    throw new NoConnectionException(settings.name() + ": no connection is available");
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -12,6 +12,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the starter's own pools. */
 class DedicatedPoolTest {
@@ -20,20 +22,19 @@ class DedicatedPoolTest {
 
     private final ScriptedDatabase server = new ScriptedDatabase("app");
 
-    @Test
-    void onlyARequestInAGlobalTransactionWaitsBeyondTheShortTimeout() throws Exception {
-        try (HikariDataSource application = new HikariDataSource();
-                DedicatedPool pool = DedicatedHikariPool.create(ONE, new HikariPool(application), server)) {
-            Connection taken = pool.getConnection();
-            FutureTask<Connection> request = new FutureTask<>(() -> {
-                BranchScope.Binding binding = BranchScope.readOnly(Duration.ofMinutes(1), System::nanoTime)
-                        .bind();
-                try {
-                    return pool.getConnection();
-                } finally {
-                    binding.close();
-                }
-            });
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyARequestInAGlobalTransactionWaitsBeyondTheShortTimeout(boolean hikari) throws Exception {
+        Duration timeout = Duration.ofMillis(250);
+        DedicatedPool.Settings settings = new DedicatedPool.Settings("own", 1, 0, timeout);
+        HikariDataSource application = new HikariDataSource();
+        application.setConnectionTimeout(timeout.toMillis());
+        try (application;
+                DedicatedPool pool = hikari
+                        ? DedicatedHikariPool.create(settings, new HikariPool(application), server)
+                        : new SimplePool(settings, server)) {
+            Connection taken = connectInTransaction(pool);
+            FutureTask<Connection> request = new FutureTask<>(() -> connectInTransaction(pool));
             new Thread(request).start();
 
             assertThatThrownBy(pool::getConnection).isInstanceOf(NoConnectionException.class);
@@ -76,6 +77,16 @@ class DedicatedPoolTest {
             pool.getConnection().close();
 
             assertThat(server.opened()).isEqualTo(3);
+        }
+    }
+
+    private static Connection connectInTransaction(DedicatedPool pool) throws SQLException {
+        BranchScope.Binding binding =
+                BranchScope.readOnly(Duration.ofMinutes(1), System::nanoTime).bind();
+        try {
+            return pool.getConnection();
+        } finally {
+            binding.close();
         }
     }
 }
