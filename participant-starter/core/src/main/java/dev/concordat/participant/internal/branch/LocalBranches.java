@@ -199,6 +199,13 @@ public final class LocalBranches {
         }
     }
 
+    /** Whether successful work must be identified, because it may be the retry of a rolled-back or refused attempt. */
+    public boolean awaitsRetry() {
+        synchronized (registry) {
+            return missingWork.awaitsRetry();
+        }
+    }
+
     /** Returns this context's local branches that are prepared. */
     public List<BranchId> prepared() {
         synchronized (registry) {

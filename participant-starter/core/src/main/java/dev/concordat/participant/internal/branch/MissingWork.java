@@ -38,6 +38,11 @@ final class MissingWork {
         return rolledBackWork.isEmpty();
     }
 
+    /** Whether a retry could replace anything, including a refused branch. */
+    boolean awaitsRetry() {
+        return !isEmpty() || branches.values().stream().anyMatch(Missing.class::isInstance);
+    }
+
     /** Forgets the earlier attempts at work that has now succeeded. One that may be prepared must still be aborted. */
     void clearRetriedBy(LocalWork work) {
         rolledBackWork.removeIf(earlier -> earlier.isRetriedBy(work));

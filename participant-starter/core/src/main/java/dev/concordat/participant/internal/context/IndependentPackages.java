@@ -72,7 +72,17 @@ public final class IndependentPackages {
      * @param additional packages, with their subpackages, or classes
      */
     public IndependentPackages(Collection<String> additional) {
-        this.packages = Stream.concat(LIBRARIES.stream(), additional.stream()).toList();
+        this.packages = Stream.concat(LIBRARIES.stream().filter(IndependentPackages::isPresent), additional.stream())
+                .toList();
+    }
+
+    /** Looks for the package or class, so that an application without any of the libraries needs no stack walks. */
+    private static boolean isPresent(String library) {
+        String path = ClassUtils.convertClassNameToResourcePath(library);
+        return Stream.of(IndependentPackages.class.getClassLoader(), ClassUtils.getDefaultClassLoader())
+                .anyMatch(loader -> loader == null
+                        || loader.getResource(path + "/") != null
+                        || loader.getResource(path + ".class") != null);
     }
 
     /**
@@ -105,12 +115,13 @@ public final class IndependentPackages {
     }
 
     private boolean isNearestCallerIn(Predicate<Class<?>> skipped, List<String> names) {
-        return stack.walk(frames -> frames.limit(MAX_FRAMES)
-                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
-                .filter(skipped.negate())
-                .findFirst()
-                .filter(type -> isIn(names, type.getName()))
-                .isPresent());
+        return !names.isEmpty()
+                && stack.walk(frames -> frames.limit(MAX_FRAMES)
+                        .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                        .filter(skipped.negate())
+                        .findFirst()
+                        .filter(type -> isIn(names, type.getName()))
+                        .isPresent());
     }
 
     private static boolean isIn(List<String> prefixes, String name) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.internal.branch.LocalWork;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -42,6 +43,12 @@ public final class LocalWorkResolver {
                 active && name != null ? qualify(name) : caller(active),
                 TOLERATED.get() != null || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()),
                 mayBeRetry());
+    }
+
+    /** Names that transaction for a log message, without a stack walk. */
+    public static String currentName() {
+        return Objects.requireNonNullElse(
+                TransactionSynchronizationManager.getCurrentTransactionName(), "an unnamed transaction");
     }
 
     /** Describes work that the current thread does in a resource that has no local transaction of Spring's. */

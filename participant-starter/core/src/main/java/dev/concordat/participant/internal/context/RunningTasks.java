@@ -24,13 +24,22 @@ public final class RunningTasks {
     /** Returns where the current thread's task comes from. */
     public static Source source() {
         Source last = LAST.get();
-        if (last != null
+        return last != null && runsOwnWork() ? last : inspect().source();
+    }
+
+    /** Whether the current thread is known not to run a submitted task, without inspecting it. */
+    public static boolean runsOwnWork() {
+        Source last = LAST.get();
+        return last != null
                 && !last.isSubmitted()
                 && !ForkJoinTask.inForkJoinPool()
                 && ForkJoinTask.getQueuedTaskCount() == 0
-                && !tryAcquireInspection()) {
-            return last;
-        }
+                && !tryAcquireInspection();
+    }
+
+    /** Inspects the current thread, and caches the result. */
+    public static RunningTask inspect() {
+        Source last = LAST.get();
         RunningTask task = RunningTask.inspect();
         // A pool that has run a submitted task may do so again, whatever it runs in between. A JDK pool that runs
         // scheduled methods or listeners may do so at any time.
@@ -39,7 +48,7 @@ public final class RunningTasks {
         } else if (last != Source.EXECUTOR && last != Source.CLIENT) {
             LAST.set(task.source());
         }
-        return task.source();
+        return task;
     }
 
     /** A scheduler may also be built on a pool that the application shares with other tasks. */

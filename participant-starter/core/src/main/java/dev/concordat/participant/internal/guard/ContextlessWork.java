@@ -84,10 +84,10 @@ public final class ContextlessWork {
     public boolean checkBegin() {
         Guards.WRITES.rejectStrayThread();
         // In strict mode a cached result must not hide a parallel stream, whose other parts would then be rejected.
-        if (!isStrict() && !RunningTasks.source().isSubmitted()) {
+        if (!isStrict() && RunningTasks.runsOwnWork()) {
             return false;
         }
-        RunningTask task = RunningTask.inspect();
+        RunningTask task = RunningTasks.inspect();
         TaskDeclaration declaration = task.declaration();
         if (declaration == null || !task.source().isSubmitted()) {
             return false;

@@ -80,7 +80,11 @@ public final class EarlyPrepareBranch extends LocalBranch {
         if (result.endedExternally()) {
             markEndedExternally();
         }
-        LocalWork work = LocalWorkResolver.current();
+        // Identifying the work may walk the stack, while the branch holds its locks.
+        LocalWork work =
+                result.vote() == Vote.REFUSED || scope().branches().local().awaitsRetry()
+                        ? LocalWorkResolver.current()
+                        : LocalWork.UNKNOWN;
         scope().branches()
                 .local()
                 .recordVote(id(), result.vote(), work, "it could not be prepared: " + result.failure());
@@ -89,7 +93,12 @@ public final class EarlyPrepareBranch extends LocalBranch {
             return;
         }
         callbacks.defer(key());
-        transaction().branches().repeatedCallHint().recordPrepared(key().transaction(), work.definition());
+        RepeatedCallHint hint = transaction().branches().repeatedCallHint();
+        hint.recordPrepared(
+                key().transaction(),
+                hint.isRepeated(key().transaction())
+                        ? LocalWorkResolver.current().definition()
+                        : LocalWorkResolver.currentName());
         if (result.failure() == null) {
             LOG.debug("Branch prepared, transaction={}, branch={}", key().transaction(), id());
         } else {

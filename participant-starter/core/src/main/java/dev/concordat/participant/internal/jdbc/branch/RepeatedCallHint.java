@@ -30,6 +30,11 @@ final class RepeatedCallHint {
         this.logged = new ExpiringCache<>(MAX_PAIRS, LOG_INTERVAL, nanos);
     }
 
+    /** Whether the transaction has prepared work here before. */
+    boolean isRepeated(TransactionId transaction) {
+        return prepared.get(transaction).isPresent();
+    }
+
     /** Records that this method's local transaction was prepared; returns true if a hint was logged. */
     boolean recordPrepared(TransactionId transaction, String method) {
         String earlier = prepared.get(transaction).orElse(null);

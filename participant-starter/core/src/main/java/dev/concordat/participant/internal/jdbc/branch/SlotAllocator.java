@@ -132,13 +132,17 @@ public final class SlotAllocator {
      * @return the reason why the branch cannot begin, or null if it can
      */
     public @Nullable String refusal(Collection<DatabaseIdentity> databases, int priorBranches) {
+        // A server that is low on slots must not block access to another that has free slots.
+        for (DatabaseIdentity database : databases) {
+            if (serverOf(database).await(priorBranches, Duration.ZERO, unused -> {})) {
+                return null;
+            }
+        }
         List<ServerSlots> candidates =
                 databases.stream().map(this::serverOf).distinct().toList();
-        // A server that is low on slots must not block access to another that has free slots.
-        boolean free = candidates.stream().anyMatch(server -> server.await(priorBranches, Duration.ZERO, unused -> {}))
-                || candidates.stream()
-                        .anyMatch(server -> server.await(
-                                priorBranches, limits.maxWait().dividedBy(candidates.size()), unused -> {}));
+        boolean free = candidates.stream()
+                .anyMatch(server ->
+                        server.await(priorBranches, limits.maxWait().dividedBy(candidates.size()), unused -> {}));
         return free ? null : shortageMessage();
     }
 

@@ -34,6 +34,9 @@ final class BranchSearch {
      * Selects one entry per database. Of several roles in one database, it prefers the prepared transaction's owner.
      */
     static List<ParticipatingDatabase> onePerDatabase(List<ParticipatingDatabase> all, BranchKey key) {
+        if (all.size() == 1) {
+            return all;
+        }
         Map<Object, List<ParticipatingDatabase>> byDatabase = new LinkedHashMap<>();
         all.forEach(database -> byDatabase
                 .computeIfAbsent(Databases.identityKey(database), unused -> new ArrayList<>())

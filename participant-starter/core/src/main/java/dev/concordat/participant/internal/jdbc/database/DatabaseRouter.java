@@ -73,7 +73,7 @@ final class DatabaseRouter implements DefaultResource {
     @Override
     public CommitOutcome commit(BranchKey key) {
         List<ParticipatingDatabase> candidates = candidates(key);
-        List<Object> before = Databases.identityKeys(candidates);
+        List<Object> before = candidates.size() == 1 ? List.of() : Databases.identityKeys(candidates);
         CommitOutcome outcome = new BranchSearch(candidates, key).commit(mayBeInPendingDataSource(key));
         if (outcome.result() != CommitResult.HAZARD) {
             return outcome;

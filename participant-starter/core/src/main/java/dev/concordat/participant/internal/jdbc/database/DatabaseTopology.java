@@ -31,7 +31,10 @@ record DatabaseTopology(List<ParticipatingDatabase> all) {
     }
 
     List<ParticipatingDatabase> participating() {
-        return all.stream().filter(this::participates).toList();
+        List<ParticipatingDatabase> current = List.copyOf(all);
+        return current.size() == 1
+                ? current
+                : current.stream().filter(this::participates).toList();
     }
 
     /** Whether another primary has the origin of this database. */

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +30,19 @@ public record BranchAdmission(CoordinatorContact contact, SlotAllocator slots, S
     @Nullable
     public String refusal(BranchScope scope) {
         String refusal = contact.of(scope.cluster()).refusal();
-        if (refusal != null || entries.get().stream().anyMatch(entry -> holds(entry, scope))) {
+        if (refusal != null) {
             return refusal;
         }
-        List<DatabaseIdentity> identities = entries.get().stream()
-                .flatMap(entry -> entry.database().metadata().stream())
-                .map(ConnectionMetadata::database)
-                .toList();
-        // A database that has not been reached yet may have a free slot.
-        return identities.isEmpty() || identities.size() < entries.get().size()
+        List<DatabaseIdentity> identities = new ArrayList<>();
+        for (DatabaseEntry entry : entries.get()) {
+            ConnectionMetadata metadata = entry.database().metadata().orElse(null);
+            // A database that has not been reached yet may have a free slot.
+            if (metadata == null || holds(entry, scope)) {
+                return null;
+            }
+            identities.add(metadata.database());
+        }
+        return identities.isEmpty()
                 ? null
                 : slots.refusal(identities, scope.branches().priorBranchCount());
     }
