@@ -267,8 +267,8 @@ class CommitBatcherTest {
                     .hasSize(2);
 
             now.addAndGet(CommitBatchPlan.BATCHING_BACKOFF.toNanos());
-            submit(20, 22);
-            assertThat(sent).hasSize(15);
+            submit(20, 25);
+            assertThat(sent).hasSize(16);
         }
 
         @Test
