@@ -23,13 +23,21 @@ import tools.jackson.databind.JsonNode;
  * Queries every node for its status, at its URL from the command line or else at the one that the cluster reports. A
  * node that does not respond is included in the result.
  */
-record ClusterSurvey(ClusterClient clusterClient, boolean detailed) {
+final class ClusterSurvey {
 
     private static final String CLUSTER = "v1/cluster";
     private static final int OK = 200;
     private static final int MAX_CONCURRENCY = 64;
     private static final Pattern DISK_FREE =
             Pattern.compile("(?m)^concordat_disk_free(?:_bytes)?(?:\\{[^}]*})? (\\S+)$");
+
+    private final ClusterClient clusterClient;
+    private final boolean detailed;
+
+    private ClusterSurvey(ClusterClient clusterClient, boolean detailed) {
+        this.clusterClient = clusterClient;
+        this.detailed = detailed;
+    }
 
     /**
      * Surveys the cluster.

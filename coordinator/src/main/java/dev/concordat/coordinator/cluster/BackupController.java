@@ -31,16 +31,30 @@ import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBo
  */
 @RestController
 @Tag(name = "Operators")
-record BackupController(
-        ClusterName name,
-        ReplicatedLog log,
-        Coordinator coordinator,
-        OperatorActionLog actionLog,
-        InstantSource clock) {
+final class BackupController {
 
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    private final ClusterName name;
+    private final ReplicatedLog log;
+    private final Coordinator coordinator;
+    private final OperatorActionLog actionLog;
+    private final InstantSource clock;
+
+    BackupController(
+            ClusterName name,
+            ReplicatedLog log,
+            Coordinator coordinator,
+            OperatorActionLog actionLog,
+            InstantSource clock) {
+        this.actionLog = actionLog;
+        this.name = name;
+        this.log = log;
+        this.coordinator = coordinator;
+        this.clock = clock;
+    }
 
     @GetMapping("/v1/cluster/backup")
     @Operation(

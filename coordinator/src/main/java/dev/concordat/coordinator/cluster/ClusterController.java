@@ -26,12 +26,26 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping("/v1/cluster")
 @Tag(name = "Operators")
-record ClusterController(
-        ClusterName clusterName,
-        ReplicatedLog log,
-        NodeUrls urls,
-        MembershipService membershipService,
-        OperatorActionLog actionLog) {
+final class ClusterController {
+
+    private final ClusterName clusterName;
+    private final ReplicatedLog log;
+    private final NodeUrls urls;
+    private final MembershipService membershipService;
+    private final OperatorActionLog actionLog;
+
+    ClusterController(
+            ClusterName clusterName,
+            ReplicatedLog log,
+            NodeUrls urls,
+            MembershipService membershipService,
+            OperatorActionLog actionLog) {
+        this.clusterName = clusterName;
+        this.actionLog = actionLog;
+        this.log = log;
+        this.urls = urls;
+        this.membershipService = membershipService;
+    }
 
     @GetMapping
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT, Role.VIEWER})

@@ -13,7 +13,13 @@ import org.springframework.stereotype.Component;
 
 /** Publishes the nodes' versions and feature levels at {@code /actuator/info}. */
 @Component
-record FeatureLevelInfo(Coordinator coordinator) implements InfoContributor {
+final class FeatureLevelInfo implements InfoContributor {
+
+    private final Coordinator coordinator;
+
+    FeatureLevelInfo(Coordinator coordinator) {
+        this.coordinator = coordinator;
+    }
 
     @Override
     public void contribute(Info.Builder builder) {

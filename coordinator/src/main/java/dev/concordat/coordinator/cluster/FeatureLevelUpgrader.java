@@ -11,9 +11,17 @@ import org.springframework.stereotype.Component;
 
 /** Raises the cluster's feature level once every member has announced that it supports a higher one. */
 @Component
-record FeatureLevelUpgrader(ReplicatedLog log, Coordinator coordinator) {
+final class FeatureLevelUpgrader {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(FeatureLevelUpgrader.class);
+
+    private final ReplicatedLog log;
+    private final Coordinator coordinator;
+
+    FeatureLevelUpgrader(ReplicatedLog log, Coordinator coordinator) {
+        this.log = log;
+        this.coordinator = coordinator;
+    }
 
     /** Checks once, and only on the leader. Standby nodes count too, because they read the same log. */
     void raiseIfSupported() {

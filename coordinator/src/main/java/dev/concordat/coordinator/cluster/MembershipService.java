@@ -13,9 +13,19 @@ import org.springframework.stereotype.Component;
  * the change is visible on this node, or else throws a problem.
  */
 @Component
-record MembershipService(ClusterMembership membership, NodeUrls urls, Coordinator coordinator) {
+final class MembershipService {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(MembershipService.class);
+
+    private final ClusterMembership membership;
+    private final NodeUrls urls;
+    private final Coordinator coordinator;
+
+    MembershipService(ClusterMembership membership, NodeUrls urls, Coordinator coordinator) {
+        this.membership = membership;
+        this.urls = urls;
+        this.coordinator = coordinator;
+    }
 
     void addOrUpdate(String node, MemberRequest request) {
         ClusterMembership.MemberSpec member =

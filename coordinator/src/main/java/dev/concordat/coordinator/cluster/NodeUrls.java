@@ -17,13 +17,19 @@ import org.springframework.stereotype.Component;
  * {@link Coordinator}.
  */
 @Component
-record NodeUrls(Coordinator coordinator) {
+final class NodeUrls {
 
     /** A lease duration that is effectively permanent. */
     private static final Duration PERMANENT_LEASE = Duration.ofDays(36_500);
 
     /** The placeholder for an instance's URL in the directory entry of a removed node. */
     private static final String REMOVED_MARKER = "removed";
+
+    private final Coordinator coordinator;
+
+    NodeUrls(Coordinator coordinator) {
+        this.coordinator = coordinator;
+    }
 
     /** Returns the URL announced for the node, or null if there is none. */
     @Nullable

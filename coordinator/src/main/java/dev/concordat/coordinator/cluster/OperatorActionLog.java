@@ -13,7 +13,13 @@ import org.springframework.stereotype.Component;
  * Records operators' cluster actions in the replicated log. An action is recorded before it runs, so none is missing.
  */
 @Component
-record OperatorActionLog(Coordinator coordinator) {
+final class OperatorActionLog {
+
+    private final Coordinator coordinator;
+
+    OperatorActionLog(Coordinator coordinator) {
+        this.coordinator = coordinator;
+    }
 
     /**
      * Records an action.

@@ -29,12 +29,20 @@ import org.springframework.web.bind.annotation.RestController;
 /** Lets an operator move log time back after a wrong clock has pushed it ahead. */
 @RestController
 @Tag(name = "Operators")
-record RewindController(Coordinator coordinator, InstantSource clock) {
+final class RewindController {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RewindController.class);
 
     /** Covers the ids that are created, and reported as forgotten, while the entry is being replicated. */
     private static final Duration MIN_MARGIN = Duration.ofSeconds(10);
+
+    private final Coordinator coordinator;
+    private final InstantSource clock;
+
+    RewindController(Coordinator coordinator, InstantSource clock) {
+        this.coordinator = coordinator;
+        this.clock = clock;
+    }
 
     /**
      * The time of the cluster after a rewind.

@@ -15,9 +15,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Validates {@code concordat.security}. Every error is a {@link InvalidConfigurationException} that contains no token. */
-record AccessSettings(ConcordatProperties.Security security) {
+final class AccessSettings {
 
     private static final int MIN_TOKEN_LENGTH = 8;
+
+    private final ConcordatProperties.Security security;
+
+    AccessSettings(ConcordatProperties.Security security) {
+        this.security = security;
+    }
 
     /**
      * Builds the access rules.

@@ -10,7 +10,17 @@ import org.springframework.stereotype.Component;
 
 /** Opens the SSL bundles that the properties name. */
 @Component
-record ConfiguredSslBundles(SslBundles bundles, ConcordatProperties properties, ServerProperties server) {
+final class ConfiguredSslBundles {
+
+    private final SslBundles bundles;
+    private final ConcordatProperties properties;
+    private final ServerProperties server;
+
+    ConfiguredSslBundles(SslBundles bundles, ConcordatProperties properties, ServerProperties server) {
+        this.bundles = bundles;
+        this.properties = properties;
+        this.server = server;
+    }
 
     @FunctionalInterface
     private interface BundleOpener {

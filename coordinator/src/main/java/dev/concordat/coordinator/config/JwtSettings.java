@@ -8,9 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Validates {@code concordat.security.jwt}. Its properties without a default must be either all set or all unset. */
-record JwtSettings(ConcordatProperties.Jwt jwt) {
+final class JwtSettings {
 
     private static final String PREFIX = "concordat.security.jwt.";
+
+    private final ConcordatProperties.Jwt jwt;
+
+    JwtSettings(ConcordatProperties.Jwt jwt) {
+        this.jwt = jwt;
+    }
 
     /** Returns the JWT verifier, or null if JWTs are not configured. */
     @Nullable

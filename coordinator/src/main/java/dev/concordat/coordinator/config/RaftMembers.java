@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the Raft members from the properties. */
-record RaftMembers(ConcordatProperties properties, Loopback loopback) {
+final class RaftMembers {
 
     private static final String MEMBERS = "concordat.raft.members";
     private static final String ADDRESS = "concordat.raft.address";
@@ -22,6 +22,14 @@ record RaftMembers(ConcordatProperties properties, Loopback loopback) {
     private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*|(?<=[0-9])\\s+(?![\\s=])");
 
     private static final int MAX_PORT = 65_535;
+
+    private final ConcordatProperties properties;
+    private final Loopback loopback;
+
+    RaftMembers(ConcordatProperties properties, Loopback loopback) {
+        this.properties = properties;
+        this.loopback = loopback;
+    }
 
     /**
      * This node's id and the configured members.

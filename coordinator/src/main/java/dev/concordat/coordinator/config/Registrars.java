@@ -16,13 +16,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Validates {@code concordat.discovery.*} and creates the registrar. Messages never include credentials. */
-record Registrars(DiscoveryProperties properties, SslBundles bundles) {
+final class Registrars {
 
     private static final String PREFIX = "concordat.discovery.";
     private static final String SERVER =
             "([A-Za-z0-9][A-Za-z0-9._-]*|\\[[0-9A-Fa-f:]+]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])";
     private static final Pattern CONNECT_STRING =
             Pattern.compile(SERVER + "(," + SERVER + ")*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
+
+    private final DiscoveryProperties properties;
+    private final SslBundles bundles;
+
+    Registrars(DiscoveryProperties properties, SslBundles bundles) {
+        this.properties = properties;
+        this.bundles = bundles;
+    }
 
     /** Returns null if no registry is configured. */
     @Nullable

@@ -12,8 +12,13 @@ import org.springframework.stereotype.Component;
 /** Validates the API's certificate before the web server loads it, because the server's errors are less specific. */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE)
-record ServerCertificateCheck(ConfiguredSslBundles bundles)
-        implements WebServerFactoryCustomizer<ConfigurableWebServerFactory> {
+final class ServerCertificateCheck implements WebServerFactoryCustomizer<ConfigurableWebServerFactory> {
+
+    private final ConfiguredSslBundles bundles;
+
+    ServerCertificateCheck(ConfiguredSslBundles bundles) {
+        this.bundles = bundles;
+    }
 
     @Override
     public void customize(ConfigurableWebServerFactory factory) {

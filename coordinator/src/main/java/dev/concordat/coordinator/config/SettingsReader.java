@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.unit.DataSize;
 
 /** Validates the properties, individually and against each other. Every error is a {@link InvalidConfigurationException}. */
-record SettingsReader(ConcordatProperties properties, Loopback loopback) {
+final class SettingsReader {
 
     private static final Duration MAX_DURATION = Duration.ofDays(365);
     private static final Duration DEFAULT_LOCK_TTL = Duration.ofDays(7);
@@ -35,6 +35,14 @@ record SettingsReader(ConcordatProperties properties, Loopback loopback) {
 
     private static final Pattern SHELL_SYNTAX = Pattern.compile("[~$].*|.*\\$\\{.*");
     private static final Logger LOGGER = LoggerFactory.getLogger(SettingsReader.class);
+
+    private final ConcordatProperties properties;
+    private final Loopback loopback;
+
+    SettingsReader(ConcordatProperties properties, Loopback loopback) {
+        this.properties = properties;
+        this.loopback = loopback;
+    }
 
     /**
      * Returns the validated settings.

@@ -10,9 +10,15 @@ import org.springframework.stereotype.Component;
 
 /** Logs this node's identity and port once at startup. */
 @Component
-record StartupLogger(NodeSettings settings) {
+final class StartupLogger {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(StartupLogger.class);
+
+    private final NodeSettings settings;
+
+    StartupLogger(NodeSettings settings) {
+        this.settings = settings;
+    }
 
     @EventListener
     void onWebServerStarted(WebServerInitializedEvent event) {

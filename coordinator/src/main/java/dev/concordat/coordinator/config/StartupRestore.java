@@ -15,10 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates a new cluster from a backup before the log is opened, if the properties request it. */
-record StartupRestore(ConcordatProperties properties, InstantSource clock) {
+final class StartupRestore {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(StartupRestore.class);
     private static final String FROM = "concordat.restore.from";
+
+    private final ConcordatProperties properties;
+    private final InstantSource clock;
+
+    StartupRestore(ConcordatProperties properties, InstantSource clock) {
+        this.properties = properties;
+        this.clock = clock;
+    }
 
     void run(RaftOptions options) {
         BackupRestorer backupRestorer = new BackupRestorer(options);

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Sends the live feed as server-sent events, on the virtual thread of the request. */
 @RestController
-record LiveController(LiveFeed feed, InstantSource clock, JsonMapper mapper, ConsoleSettings settings) {
+final class LiveController {
 
     /**
      * The maximum duration of a stream. The browser then reconnects with its token, so revoked access ends the feed.
@@ -32,6 +32,18 @@ record LiveController(LiveFeed feed, InstantSource clock, JsonMapper mapper, Con
     private static final Duration MAX_STREAM_DURATION = Duration.ofMinutes(5);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LiveController.class);
+
+    private final LiveFeed feed;
+    private final InstantSource clock;
+    private final JsonMapper mapper;
+    private final ConsoleSettings settings;
+
+    LiveController(LiveFeed feed, InstantSource clock, JsonMapper mapper, ConsoleSettings settings) {
+        this.feed = feed;
+        this.clock = clock;
+        this.mapper = mapper;
+        this.settings = settings;
+    }
 
     /**
      * The current user, so that the pages offer only the actions that the user may take.

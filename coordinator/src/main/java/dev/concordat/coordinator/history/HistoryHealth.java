@@ -4,7 +4,15 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /** Reports whether the history is being written. It is in no health group, because a node works without the history. */
-record HistoryHealth(HistoryWriter historyWriter, HistoryAvailability availability) implements HealthIndicator {
+final class HistoryHealth implements HealthIndicator {
+
+    private final HistoryWriter historyWriter;
+    private final HistoryAvailability availability;
+
+    HistoryHealth(HistoryWriter historyWriter, HistoryAvailability availability) {
+        this.historyWriter = historyWriter;
+        this.availability = availability;
+    }
 
     @Override
     public Health health() {

@@ -9,9 +9,15 @@ import org.slf4j.LoggerFactory;
  * (R9), because the state that the thread left behind is unknown, and without that thread the node might never respond
  * again.
  */
-public record FatalErrorHandler(Halt halt) implements UncaughtExceptionHandler {
+public final class FatalErrorHandler implements UncaughtExceptionHandler {
 
     private static final Logger log = LoggerFactory.getLogger(FatalErrorHandler.class);
+
+    private final Halt halt;
+
+    public FatalErrorHandler(Halt halt) {
+        this.halt = halt;
+    }
 
     @Override
     public void uncaughtException(Thread thread, Throwable thrown) {

@@ -10,7 +10,17 @@ import org.springframework.stereotype.Component;
 
 /** Reports whether this node should receive requests. It is part of the readiness group only. */
 @Component("log")
-record LogHealth(ReplicatedLog log, NodeVitals vitals, InstantSource clock) implements HealthIndicator {
+final class LogHealth implements HealthIndicator {
+
+    private final ReplicatedLog log;
+    private final NodeVitals vitals;
+    private final InstantSource clock;
+
+    LogHealth(ReplicatedLog log, NodeVitals vitals, InstantSource clock) {
+        this.log = log;
+        this.vitals = vitals;
+        this.clock = clock;
+    }
 
     @Override
     public Health health() {

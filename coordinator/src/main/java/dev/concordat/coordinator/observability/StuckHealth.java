@@ -11,7 +11,13 @@ import org.springframework.stereotype.Component;
  * no other condition.
  */
 @Component("stuck")
-record StuckHealth(NodeVitals vitals) implements HealthIndicator {
+final class StuckHealth implements HealthIndicator {
+
+    private final NodeVitals vitals;
+
+    StuckHealth(NodeVitals vitals) {
+        this.vitals = vitals;
+    }
 
     @Override
     public Health health() {

@@ -28,11 +28,23 @@ import org.springframework.web.bind.annotation.RestController;
 /** Enlists branches. */
 @RestController
 @Tag(name = "Transactions")
-record BranchController(
-        Coordinator coordinator,
-        Identifiers identifiers,
-        BranchRequestConverter branchConverter,
-        ViewMapper viewMapper) {
+final class BranchController {
+
+    private final Coordinator coordinator;
+    private final Identifiers identifiers;
+    private final BranchRequestConverter branchConverter;
+    private final ViewMapper viewMapper;
+
+    BranchController(
+            Coordinator coordinator,
+            Identifiers identifiers,
+            BranchRequestConverter branchConverter,
+            ViewMapper viewMapper) {
+        this.coordinator = coordinator;
+        this.identifiers = identifiers;
+        this.branchConverter = branchConverter;
+        this.viewMapper = viewMapper;
+    }
 
     @PostMapping("/v1/transactions/{id}/branches")
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT})

@@ -13,7 +13,13 @@ import org.springframework.stereotype.Component;
 
 /** Converts requested branches, and checks callback URLs against the allowed URLs. */
 @Component
-record BranchRequestConverter(AllowedUrls allowed) {
+final class BranchRequestConverter {
+
+    private final AllowedUrls allowed;
+
+    BranchRequestConverter(AllowedUrls allowed) {
+        this.allowed = allowed;
+    }
 
     List<BranchSpec> convert(@Nullable List<BranchRequest> branches) {
         return branches == null

@@ -29,10 +29,20 @@ import org.springframework.web.bind.annotation.RestController;
 /** Commits several transactions of one caller together, so that they share an HTTP request and a log entry. */
 @RestController
 @Tag(name = "Transactions")
-record CommitsController(TransactionController transactions, BatchItems batchItems, AdmissionLimiter admissionLimiter) {
+final class CommitsController {
 
     private static final Executor EXECUTOR =
             task -> Thread.ofVirtual().name("commit").start(task);
+
+    private final TransactionController transactions;
+    private final BatchItems batchItems;
+    private final AdmissionLimiter admissionLimiter;
+
+    CommitsController(TransactionController transactions, BatchItems batchItems, AdmissionLimiter admissionLimiter) {
+        this.admissionLimiter = admissionLimiter;
+        this.transactions = transactions;
+        this.batchItems = batchItems;
+    }
 
     @PostMapping("/v1/commits")
     @AllowedTo(Role.CLIENT)

@@ -28,9 +28,15 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @Tag(name = "Locks")
-record LockAliasController(LockController locks) {
+final class LockAliasController {
 
     private static final String SEGMENTS = "/v1/locks/{name}/{*rest}";
+
+    private final LockController locks;
+
+    LockAliasController(LockController locks) {
+        this.locks = locks;
+    }
 
     @PutMapping("/v1/lock")
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT})

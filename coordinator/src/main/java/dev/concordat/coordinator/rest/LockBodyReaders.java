@@ -21,7 +21,13 @@ import org.springframework.stereotype.Component;
 
 /** Reads the bodies of requests for locks. */
 @Component
-record LockBodyReaders(LockService locks) implements BodyReaders {
+final class LockBodyReaders implements BodyReaders {
+
+    private final LockService locks;
+
+    LockBodyReaders(LockService locks) {
+        this.locks = locks;
+    }
 
     @Override
     public Map<Class<?>, Function<JsonFields, ?>> all() {

@@ -48,7 +48,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Acquires, renews, releases and shows locks. */
 @RestController
 @Tag(name = "Locks")
-record LockController(LockService locks, Identifiers identifiers) {
+final class LockController {
 
     private static final Pattern TOKEN = Pattern.compile("[0-9]{1,18}");
     private static final int DEFAULT_PAGE = 50;
@@ -56,6 +56,14 @@ record LockController(LockService locks, Identifiers identifiers) {
 
     /** A page ends early once it lists this many waiters, which bounds the size of the response. */
     private static final int MAX_WAITERS_PER_PAGE = 8_192;
+
+    private final LockService locks;
+    private final Identifiers identifiers;
+
+    LockController(LockService locks, Identifiers identifiers) {
+        this.locks = locks;
+        this.identifiers = identifiers;
+    }
 
     @PutMapping("/v1/transactions/{id}/locks")
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT})

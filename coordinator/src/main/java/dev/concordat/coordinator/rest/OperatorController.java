@@ -28,9 +28,19 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping("/v1/transactions/{id}")
 @Tag(name = "Operators")
-record OperatorController(Coordinator coordinator, Identifiers identifiers, ViewMapper viewMapper) {
+final class OperatorController {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(OperatorController.class);
+
+    private final Coordinator coordinator;
+    private final Identifiers identifiers;
+    private final ViewMapper viewMapper;
+
+    OperatorController(Coordinator coordinator, Identifiers identifiers, ViewMapper viewMapper) {
+        this.coordinator = coordinator;
+        this.identifiers = identifiers;
+        this.viewMapper = viewMapper;
+    }
 
     @PostMapping("/retry")
     @Operation(operationId = "retry", summary = "Reset the back-off and deliver now, including hazards")

@@ -28,7 +28,17 @@ import org.springframework.web.bind.annotation.RestController;
 /** Serves participants' inquiries about the outcomes of in-doubt branches. */
 @RestController
 @Tag(name = "Participants")
-record OutcomeController(Coordinator coordinator, Identifiers identifiers, ClusterId cluster) {
+final class OutcomeController {
+
+    private final Coordinator coordinator;
+    private final Identifiers identifiers;
+    private final ClusterId cluster;
+
+    OutcomeController(Coordinator coordinator, Identifiers identifiers, ClusterId cluster) {
+        this.cluster = cluster;
+        this.coordinator = coordinator;
+        this.identifiers = identifiers;
+    }
 
     @PostMapping("/v1/outcomes")
     @AllowedTo(Role.PARTICIPANT)

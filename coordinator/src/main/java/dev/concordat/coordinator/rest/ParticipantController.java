@@ -33,15 +33,31 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping("/v1/participants")
 @Tag(name = "Participants")
-record ParticipantController(
-        Coordinator coordinator,
-        Identifiers identifiers,
-        BranchRequestConverter branchConverter,
-        ClusterId cluster,
-        InstantSource clock,
-        ViewMapper viewMapper) {
+final class ParticipantController {
 
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
+    private final Coordinator coordinator;
+    private final Identifiers identifiers;
+    private final BranchRequestConverter branchConverter;
+    private final ClusterId cluster;
+    private final InstantSource clock;
+    private final ViewMapper viewMapper;
+
+    ParticipantController(
+            Coordinator coordinator,
+            Identifiers identifiers,
+            BranchRequestConverter branchConverter,
+            ClusterId cluster,
+            InstantSource clock,
+            ViewMapper viewMapper) {
+        this.coordinator = coordinator;
+        this.identifiers = identifiers;
+        this.branchConverter = branchConverter;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.viewMapper = viewMapper;
+    }
 
     @PutMapping("/{name}/instances/{instance}")
     @AllowedTo(Role.PARTICIPANT)

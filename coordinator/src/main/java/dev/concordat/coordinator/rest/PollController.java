@@ -20,7 +20,15 @@ import org.springframework.web.bind.annotation.RestController;
 /** Serves the long polls by which instances receive prepare, commit and abort. */
 @RestController
 @Tag(name = "Participants")
-record PollController(Polls polls, LongPolls longPolls) {
+final class PollController {
+
+    private final Polls polls;
+    private final LongPolls longPolls;
+
+    PollController(Polls polls, LongPolls longPolls) {
+        this.polls = polls;
+        this.longPolls = longPolls;
+    }
 
     @PostMapping(PollRequest.PATH)
     @AllowedTo(Role.PARTICIPANT)

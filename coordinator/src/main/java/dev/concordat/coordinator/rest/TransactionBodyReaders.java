@@ -36,7 +36,15 @@ import org.springframework.stereotype.Component;
 
 /** Parses the bodies of transaction requests. Every value in a result has been checked for format and limits. */
 @Component
-record TransactionBodyReaders(Coordinator coordinator, SagaLimits sagaLimits) implements BodyReaders {
+final class TransactionBodyReaders implements BodyReaders {
+
+    private final Coordinator coordinator;
+    private final SagaLimits sagaLimits;
+
+    TransactionBodyReaders(Coordinator coordinator, SagaLimits sagaLimits) {
+        this.coordinator = coordinator;
+        this.sagaLimits = sagaLimits;
+    }
 
     @Override
     public Map<Class<?>, Function<JsonFields, ?>> all() {

@@ -52,16 +52,34 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping("/v1/transactions")
 @Tag(name = "Transactions")
-record TransactionController(
-        Coordinator coordinator,
-        Identifiers identifiers,
-        BranchRequestConverter branchConverter,
-        AwaitLimit awaitLimit,
-        DeliveryWatch deliveryWatch,
-        DelayedDeliveries delayedDeliveries,
-        ViewMapper viewMapper) {
+final class TransactionController {
 
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Coordinator coordinator;
+    private final Identifiers identifiers;
+    private final BranchRequestConverter branchConverter;
+    private final AwaitLimit awaitLimit;
+    private final DeliveryWatch deliveryWatch;
+    private final DelayedDeliveries delayedDeliveries;
+    private final ViewMapper viewMapper;
+
+    TransactionController(
+            Coordinator coordinator,
+            Identifiers identifiers,
+            BranchRequestConverter branchConverter,
+            AwaitLimit awaitLimit,
+            DeliveryWatch deliveryWatch,
+            DelayedDeliveries delayedDeliveries,
+            ViewMapper viewMapper) {
+        this.coordinator = coordinator;
+        this.deliveryWatch = deliveryWatch;
+        this.delayedDeliveries = delayedDeliveries;
+        this.identifiers = identifiers;
+        this.branchConverter = branchConverter;
+        this.awaitLimit = awaitLimit;
+        this.viewMapper = viewMapper;
+    }
 
     @PostMapping
     @AllowedTo(Role.CLIENT)

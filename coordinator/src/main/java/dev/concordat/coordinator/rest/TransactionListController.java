@@ -26,7 +26,15 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @Tag(name = "Transactions")
-record TransactionListController(Coordinator coordinator, ViewMapper viewMapper) {
+final class TransactionListController {
+
+    private final Coordinator coordinator;
+    private final ViewMapper viewMapper;
+
+    TransactionListController(Coordinator coordinator, ViewMapper viewMapper) {
+        this.coordinator = coordinator;
+        this.viewMapper = viewMapper;
+    }
 
     /**
      * A page of transactions.

@@ -31,13 +31,25 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping("/v1/sagas")
 @Tag(name = "Transactions")
-record TurnController(
-        Coordinator coordinator,
-        Identifiers identifiers,
-        BranchRequestConverter branchConverter,
-        ViewMapper viewMapper) {
+final class TurnController {
 
     private static final int MAX_LISTED = 100;
+
+    private final Coordinator coordinator;
+    private final Identifiers identifiers;
+    private final BranchRequestConverter branchConverter;
+    private final ViewMapper viewMapper;
+
+    TurnController(
+            Coordinator coordinator,
+            Identifiers identifiers,
+            BranchRequestConverter branchConverter,
+            ViewMapper viewMapper) {
+        this.coordinator = coordinator;
+        this.identifiers = identifiers;
+        this.branchConverter = branchConverter;
+        this.viewMapper = viewMapper;
+    }
 
     record RunningSagas(List<SagaView> items) {}
 

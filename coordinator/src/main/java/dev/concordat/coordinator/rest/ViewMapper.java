@@ -36,7 +36,13 @@ import org.springframework.stereotype.Component;
 
 /** Converts the state machine's values to API response bodies. */
 @Component
-public record ViewMapper(InstantSource clock) {
+public final class ViewMapper {
+
+    private final InstantSource clock;
+
+    public ViewMapper(InstantSource clock) {
+        this.clock = clock;
+    }
 
     public TransactionView of(GlobalTransaction transaction) {
         return of(transaction, List.of());

@@ -17,7 +17,15 @@ import org.springframework.stereotype.Component;
 
 /** Handles each part of a batch request as if it were a separate request. Thread-safe. */
 @Component
-public record BatchItems(RateLimit limit, HistoryLink link) {
+public final class BatchItems {
+
+    private final RateLimit limit;
+    private final HistoryLink link;
+
+    BatchItems(RateLimit limit, HistoryLink link) {
+        this.limit = limit;
+        this.link = link;
+    }
 
     /**
      * Starts one part. Its failure, now or later, does not affect the other parts.

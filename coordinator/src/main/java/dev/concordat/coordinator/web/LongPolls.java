@@ -18,9 +18,19 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Sends the result of a long poll, or its failure as a problem, in a {@link DeferredResponse}. */
 @Component
-public record LongPolls(JsonMapper mapper, ProblemWriter problems, PollMode mode) {
+public final class LongPolls {
 
     private static final Map<String, String> JSON = Map.of(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON_VALUE);
+
+    private final JsonMapper mapper;
+    private final ProblemWriter problems;
+    private final PollMode mode;
+
+    LongPolls(JsonMapper mapper, ProblemWriter problems, PollMode mode) {
+        this.mapper = mapper;
+        this.problems = problems;
+        this.mode = mode;
+    }
 
     /**
      * Runs the poll after the current request has released its buffers. The controller's own result is discarded.

@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Reads transactions from the coordinators for the commands. It throws the exceptions of {@link ClusterClient}.
  * Thread-safe.
  */
-public record TransactionReader(ClusterClient clusterClient) {
+public final class TransactionReader {
 
     /** The maximum number of committing transactions, and of aborting ones, that {@link #decided} reads. */
     static final int MAX_UNFINISHED = 10_000;
@@ -25,6 +25,12 @@ public record TransactionReader(ClusterClient clusterClient) {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final int PAGE_SIZE = 500;
+
+    private final ClusterClient clusterClient;
+
+    public TransactionReader(ClusterClient clusterClient) {
+        this.clusterClient = clusterClient;
+    }
 
     /**
      * The listed transactions.

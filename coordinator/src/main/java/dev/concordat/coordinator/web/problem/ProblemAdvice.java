@@ -29,7 +29,7 @@ import org.springframework.web.servlet.resource.NoResourceFoundException;
 
 /** Converts every exception that ends a request to a problem response. */
 @RestControllerAdvice
-public record ProblemAdvice(ProblemWriter writer) {
+public final class ProblemAdvice {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ProblemAdvice.class);
 
@@ -46,6 +46,12 @@ public record ProblemAdvice(ProblemWriter writer) {
             Problem.NOT_ACCEPTABLE,
             Problem.TOO_LARGE,
             Problem.UNSUPPORTED_MEDIA_TYPE);
+
+    private final ProblemWriter writer;
+
+    ProblemAdvice(ProblemWriter writer) {
+        this.writer = writer;
+    }
 
     /** The client has disconnected, so no response can be sent. */
     @ExceptionHandler

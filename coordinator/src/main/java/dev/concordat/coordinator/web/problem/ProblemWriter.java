@@ -16,12 +16,20 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Writes problem responses for filters, controllers, Spring and Tomcat. Thread-safe. */
 @Component
-public record ProblemWriter(JsonMapper mapper, HistoryLink link) {
+public final class ProblemWriter {
 
     private static final Pattern TRANSACTION_IN_PATH =
             Pattern.compile("/v1/transactions/([0-9A-Za-z]{" + TransactionId.LENGTH + "})(/.*)?");
 
     private static final RetryAfterPolicy RETRY_AFTER_POLICY = new RetryAfterPolicy();
+
+    private final JsonMapper mapper;
+    private final HistoryLink link;
+
+    public ProblemWriter(JsonMapper mapper, HistoryLink link) {
+        this.mapper = mapper;
+        this.link = link;
+    }
 
     public void write(ProblemException problem, HttpServletRequest request, HttpServletResponse response)
             throws IOException {

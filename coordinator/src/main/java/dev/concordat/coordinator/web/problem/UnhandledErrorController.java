@@ -12,7 +12,13 @@ import org.springframework.web.bind.annotation.RequestMapping;
 /** Responds to errors raised outside controllers, of which only the status is known. */
 @Controller
 @Hidden
-record UnhandledErrorController(ProblemWriter writer) implements ErrorController {
+final class UnhandledErrorController implements ErrorController {
+
+    private final ProblemWriter writer;
+
+    UnhandledErrorController(ProblemWriter writer) {
+        this.writer = writer;
+    }
 
     @RequestMapping("${server.error.path:/error}")
     void error(HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -13,9 +13,15 @@ import org.springframework.stereotype.Component;
 
 /** Parses the identifiers in request paths and query strings. */
 @Component
-public record Identifiers(InstantSource clock) {
+public final class Identifiers {
 
     private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:-]{0,127}");
+
+    private final InstantSource clock;
+
+    public Identifiers(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /**
      * Parses the transaction id in a request path.

@@ -12,7 +12,13 @@ import org.springframework.http.MediaType;
 import org.springframework.http.converter.HttpMessageConverter;
 
 /** Reads controllers' request bodies with {@link StrictJson}. Thread-safe. */
-public record StrictJsonConverter(StrictJson json) implements HttpMessageConverter<Object> {
+public final class StrictJsonConverter implements HttpMessageConverter<Object> {
+
+    private final StrictJson json;
+
+    public StrictJsonConverter(StrictJson json) {
+        this.json = json;
+    }
 
     @Override
     public boolean canRead(Class<?> type, @Nullable MediaType mediaType) {

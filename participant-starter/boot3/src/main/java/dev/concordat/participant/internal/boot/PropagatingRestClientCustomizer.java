@@ -11,8 +11,14 @@ import org.springframework.web.client.RestTemplate;
  * Adds the interceptor as the innermost one to all clients from Boot's builders, including HTTP interface groups. An
  * outer interceptor that retries a call therefore gets a separate branch for each attempt.
  */
-public record PropagatingRestClientCustomizer(BranchPropagationInterceptor interceptor)
-        implements RestClientCustomizer, RestTemplateCustomizer {
+public final class PropagatingRestClientCustomizer implements RestClientCustomizer, RestTemplateCustomizer {
+
+    private final BranchPropagationInterceptor interceptor;
+
+    /** Creates a customizer that adds this interceptor. */
+    public PropagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
+        this.interceptor = interceptor;
+    }
 
     @Override
     public void customize(RestClient.Builder builder) {

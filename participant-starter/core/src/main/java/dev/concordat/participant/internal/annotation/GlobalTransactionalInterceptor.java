@@ -24,8 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 
 /** Runs {@code @GlobalTransactional} methods through the template. Thread-safe. */
-record GlobalTransactionalInterceptor(GlobalTransactionalSource source, Supplier<GlobalTransactionTemplate> template)
-        implements MethodInterceptor {
+final class GlobalTransactionalInterceptor implements MethodInterceptor {
+
+    private final GlobalTransactionalSource source;
+    private final Supplier<GlobalTransactionTemplate> template;
+
+    GlobalTransactionalInterceptor(GlobalTransactionalSource source, Supplier<GlobalTransactionTemplate> template) {
+        this.source = source;
+        this.template = template;
+    }
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {

@@ -17,16 +17,25 @@ import org.jspecify.annotations.Nullable;
  * prepare or cannot be checked, or if a setting prevents outcomes from arriving. Branches in doubt appear in the
  * details but do not count as a fault of this instance. With several databases, the details are grouped by DataSource
  * name.
- *
- * <p>{@code clusters} describes the coordinator clusters by their ids; it is empty for a service that has only one.
  */
-public record ParticipantHealth(
-        DataSourceRegistry dataSources,
-        Supplier<@Nullable OrderDelivery> delivery,
-        Supplier<Map<String, String>> clusters) {
+public final class ParticipantHealth {
 
     /** The result of one check. */
     public record Report(boolean up, Map<String, Object> details) {}
+
+    private final DataSourceRegistry dataSources;
+    private final Supplier<@Nullable OrderDelivery> delivery;
+    private final Supplier<Map<String, String>> clusters;
+
+    /** {@code clusters} describes the coordinator clusters by their ids; it is empty for a service that has only one. */
+    public ParticipantHealth(
+            DataSourceRegistry dataSources,
+            Supplier<@Nullable OrderDelivery> delivery,
+            Supplier<Map<String, String>> clusters) {
+        this.clusters = clusters;
+        this.dataSources = dataSources;
+        this.delivery = delivery;
+    }
 
     /** Runs the checks. */
     public Report check() {

@@ -12,10 +12,15 @@ import org.springframework.transaction.CannotCreateTransactionException;
 /**
  * The template that is used when a required setting is missing. It begins no global transaction, and throws an
  * exception that names the setting.
- *
- * <p>{@code missingSetting} names the setting.
  */
-public record UnconfiguredTransactionTemplate(String missingSetting) implements GlobalTransactionTemplate {
+public final class UnconfiguredTransactionTemplate implements GlobalTransactionTemplate {
+
+    private final String missingSetting;
+
+    /** {@code missingSetting} names the setting. */
+    public UnconfiguredTransactionTemplate(String missingSetting) {
+        this.missingSetting = missingSetting;
+    }
 
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(

@@ -19,16 +19,22 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.transaction.IllegalTransactionStateException;
 
-/**
- * Acquires transaction locks for initiators and callees. Thread-safe.
- *
- * <p>{@code client} belongs to the default cluster, the home of all lock names.
- */
-public record CoordinatorTransactionLocks(
-        Supplier<LockClient> client, ParticipantName participant, Duration defaultWait) implements TransactionLocks {
+/** Acquires transaction locks for initiators and callees. Thread-safe. */
+public final class CoordinatorTransactionLocks implements TransactionLocks {
 
     private static final BranchId ANY_BRANCH = new BranchId("1");
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
+
+    private final Supplier<LockClient> client;
+    private final ParticipantName participant;
+    private final Duration defaultWait;
+
+    /** Creates the locks of a service; {@code client} belongs to the default cluster, the home of all lock names. */
+    public CoordinatorTransactionLocks(Supplier<LockClient> client, ParticipantName participant, Duration defaultWait) {
+        this.client = client;
+        this.participant = participant;
+        this.defaultWait = defaultWait;
+    }
 
     @Override
     public void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait) {

@@ -34,16 +34,24 @@ import java.util.function.Function;
  * before the try, and acknowledges the decision only once the try is either part of a commit or cancelled. The TCC branch itself
  * cannot be enlisted, because a commit includes every enlisted branch. A guard stores nothing: its id contains that of its
  * TCC branch. Thread-safe.
- *
- * <p>{@code coordinators} returns the client of a branch's cluster.
  */
-public record PlaceholderBranches(
-        Function<BranchKey, CoordinatorClient> coordinators, ResourceRouter orders, ParticipantName participant)
-        implements ParticipantResource {
+public final class PlaceholderBranches implements ParticipantResource {
 
     private static final String NAME = "guard";
     private static final String SUFFIX = "." + ResourceTag.of(NAME);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Function<BranchKey, CoordinatorClient> coordinators;
+    private final ResourceRouter orders;
+    private final ParticipantName participant;
+
+    /** Creates the guards of a service; {@code coordinators} returns the client of a branch's cluster. */
+    public PlaceholderBranches(
+            Function<BranchKey, CoordinatorClient> coordinators, ResourceRouter orders, ParticipantName participant) {
+        this.coordinators = coordinators;
+        this.orders = orders;
+        this.participant = participant;
+    }
 
     /**
      * Enlists the guard of a branch whose try is about to run.

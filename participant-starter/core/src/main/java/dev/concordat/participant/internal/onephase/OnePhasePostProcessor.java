@@ -20,10 +20,15 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 /**
  * Adds advice directly inside the local transaction of {@code @GlobalTransactional} methods, which detects that only
  * the local commit remains. A bean without that advice commits in two phases. Unordered, so it runs after Spring's.
- *
- * <p>Takes a supplier, because post-processors are created before all other beans.
  */
-public record OnePhasePostProcessor(Supplier<GlobalTransactionalAdvisor> advisor) implements BeanPostProcessor {
+public final class OnePhasePostProcessor implements BeanPostProcessor {
+
+    private final Supplier<GlobalTransactionalAdvisor> advisor;
+
+    /** Takes a supplier, because post-processors are created before all other beans. */
+    public OnePhasePostProcessor(Supplier<GlobalTransactionalAdvisor> advisor) {
+        this.advisor = advisor;
+    }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

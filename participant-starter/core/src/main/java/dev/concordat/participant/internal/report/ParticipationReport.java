@@ -11,10 +11,15 @@ import org.springframework.context.ApplicationListener;
  * Logs at startup the starter's version, and whether the application's clients and executors participate in global
  * transactions, one line per bean.
  */
-public record ParticipationReport(ObjectProvider<Participation.Source> sources)
-        implements ApplicationListener<ApplicationReadyEvent> {
+public final class ParticipationReport implements ApplicationListener<ApplicationReadyEvent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParticipationReport.class);
+
+    private final ObjectProvider<Participation.Source> sources;
+
+    public ParticipationReport(ObjectProvider<Participation.Source> sources) {
+        this.sources = sources;
+    }
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {

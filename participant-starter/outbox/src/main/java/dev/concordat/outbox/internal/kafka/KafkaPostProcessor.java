@@ -14,7 +14,14 @@ import org.springframework.kafka.core.RoutingKafkaTemplate;
 import org.springframework.kafka.transaction.KafkaAwareTransactionManager;
 
 /** Adds the outbox to the producers of every factory that is a bean or belongs to a template or transaction manager bean. */
-public record KafkaPostProcessor(ListableBeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton {
+public final class KafkaPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
+
+    private final ListableBeanFactory beans;
+
+    /** Creates a post-processor. */
+    public KafkaPostProcessor(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

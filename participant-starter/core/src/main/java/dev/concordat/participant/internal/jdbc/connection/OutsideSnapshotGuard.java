@@ -22,10 +22,17 @@ import org.springframework.aop.support.AopUtils;
 /**
  * Fails a consistent read that gets rows from a DataSource that does not participate. Its writes, and all its work outside
  * a read, are unchanged.
- *
- * <p>{@code description} names the DataSource and says why it does not participate.
  */
-public record OutsideSnapshotGuard(String description, BranchEnlistment enlistment) {
+public final class OutsideSnapshotGuard {
+
+    private final String description;
+    private final BranchEnlistment enlistment;
+
+    /** {@code description} names the DataSource and says why it does not participate. */
+    public OutsideSnapshotGuard(String description, BranchEnlistment enlistment) {
+        this.description = description;
+        this.enlistment = enlistment;
+    }
 
     /** Whether the result of {@link #wrap} is of the DataSource's class. A final method would run on the proxy's empty fields. */
     public static boolean keepsClassOf(DataSource dataSource) {

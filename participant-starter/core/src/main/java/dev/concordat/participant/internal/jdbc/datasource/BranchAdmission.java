@@ -18,9 +18,19 @@ import org.springframework.dao.DataAccessException;
  * Decides whether branches may begin in the participating databases, based on the contact with the coordinators and on
  * the free prepared-transaction slots, which it checks. Thread-safe.
  */
-public record BranchAdmission(CoordinatorContact contact, SlotAllocator slots, Supplier<List<DatabaseEntry>> entries) {
+public final class BranchAdmission {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchAdmission.class);
+
+    private final CoordinatorContact contact;
+    private final SlotAllocator slots;
+    private final Supplier<List<DatabaseEntry>> entries;
+
+    BranchAdmission(CoordinatorContact contact, SlotAllocator slots, Supplier<List<DatabaseEntry>> entries) {
+        this.contact = contact;
+        this.slots = slots;
+        this.entries = entries;
+    }
 
     /**
      * Returns why no database can accept a branch, or null if one can. Waits briefly for a slot. The check is repeated

@@ -12,12 +12,21 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  * Checks all DataSources after the singletons have been created. Lazy and scoped DataSources are created at this point
  * if possible, because prepared branches in their databases must be finished even if the application never uses them.
  */
-public record DataSourceVerifier(
-        ConfigurableListableBeanFactory beans, Exclusions exclusions, DataSourceRegistry dataSources)
-        implements SmartInitializingSingleton {
+public final class DataSourceVerifier implements SmartInitializingSingleton {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataSourceVerifier.class);
     private static final String DATA_SOURCE_PROPERTY = "concordat.participant.data-source";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Exclusions exclusions;
+    private final DataSourceRegistry dataSources;
+
+    public DataSourceVerifier(
+            ConfigurableListableBeanFactory beans, Exclusions exclusions, DataSourceRegistry dataSources) {
+        this.beans = beans;
+        this.exclusions = exclusions;
+        this.dataSources = dataSources;
+    }
 
     @Override
     public void afterSingletonsInstantiated() {

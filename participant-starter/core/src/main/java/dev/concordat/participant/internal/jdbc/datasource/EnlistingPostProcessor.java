@@ -16,16 +16,29 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
  * Wraps every DataSource bean that is not excluded by name. It runs last among the ordered post-processors. An
  * unordered one that adds its own wrapper receives the starter's wrapper, so its connections are still enlisted.
  */
-public record EnlistingPostProcessor(
-        BeanFactory beans,
-        Exclusions exclusions,
-        Supplier<DataSourceRegistry> dataSources,
-        BranchEnlistment enlistment,
-        EnlistmentStatus enlistmentStatus)
-        implements BeanPostProcessor, Ordered {
+public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered {
 
     private static final String SCOPED_TARGET = "scopedTarget.";
     private static final String SNAPSHOT_ORDERS = "concordatSnapshotOrders";
+
+    private final BeanFactory beans;
+    private final Exclusions exclusions;
+    private final Supplier<DataSourceRegistry> dataSources;
+    private final BranchEnlistment enlistment;
+    private final EnlistmentStatus enlistmentStatus;
+
+    public EnlistingPostProcessor(
+            BeanFactory beans,
+            Exclusions exclusions,
+            Supplier<DataSourceRegistry> dataSources,
+            BranchEnlistment enlistment,
+            EnlistmentStatus enlistmentStatus) {
+        this.beans = beans;
+        this.exclusions = exclusions;
+        this.dataSources = dataSources;
+        this.enlistment = enlistment;
+        this.enlistmentStatus = enlistmentStatus;
+    }
 
     @Override
     public int getOrder() {

@@ -15,7 +15,13 @@ import java.util.function.ToDoubleFunction;
  * Publishes the results of the last database checks as gauges. A scrape therefore queries no database, and does not
  * block on an unreachable one.
  */
-public record PreparedMeters(Supplier<List<DatabaseChecker>> checkers) implements MeterBinder {
+public final class PreparedMeters implements MeterBinder {
+
+    private final Supplier<List<DatabaseChecker>> checkers;
+
+    public PreparedMeters(Supplier<List<DatabaseChecker>> checkers) {
+        this.checkers = checkers;
+    }
 
     @Override
     public void bindTo(MeterRegistry registry) {

@@ -11,10 +11,16 @@ import org.springframework.core.env.MapPropertySource;
  * Keeps a Spring Cloud refresh from rebinding the properties of a wrapped DataSource, which would fail the whole refresh. Spring Cloud
  * skips Hikari pools by their class name, which the wrapper hides.
  */
-public record RefreshExclusion(ConfigurableEnvironment environment) implements BeanFactoryPostProcessor {
+public final class RefreshExclusion implements BeanFactoryPostProcessor {
 
     private static final String PROPERTY = "spring.cloud.refresh.never-refreshable";
     private static final String SPRING_CLOUD_DEFAULT = "com.zaxxer.hikari.HikariDataSource";
+
+    private final ConfigurableEnvironment environment;
+
+    public RefreshExclusion(ConfigurableEnvironment environment) {
+        this.environment = environment;
+    }
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {

@@ -19,11 +19,20 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  * Fails the startup if a bean uses a DataSource that is neither enlisted nor excluded, because it was created outside
  * the context or unwrapped. Writes through it would commit regardless of the global transaction's outcome.
  */
-public record StrayDataSources(ConfigurableListableBeanFactory beans, Exclusions exclusions, StrictMode mode)
-        implements SmartInitializingSingleton {
+public final class StrayDataSources implements SmartInitializingSingleton {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayDataSources.class);
     private static final List<String> IGNORED_PACKAGES = List.of("org.flywaydb.", "liquibase.", "com.zaxxer.hikari.");
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Exclusions exclusions;
+    private final StrictMode mode;
+
+    public StrayDataSources(ConfigurableListableBeanFactory beans, Exclusions exclusions, StrictMode mode) {
+        this.mode = mode;
+        this.beans = beans;
+        this.exclusions = exclusions;
+    }
 
     @Override
     public void afterSingletonsInstantiated() {

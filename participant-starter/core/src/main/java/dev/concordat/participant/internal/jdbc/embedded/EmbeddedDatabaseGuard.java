@@ -13,7 +13,13 @@ import org.springframework.jdbc.datasource.ConnectionProxy;
  * Wraps connections so that they reject statements while the thread is in a global transaction. Dynamic proxies
  * suffice, because embedded databases are meant for tests. Thread-safe.
  */
-record EmbeddedDatabaseGuard(String dataSource) {
+final class EmbeddedDatabaseGuard {
+
+    private final String dataSource;
+
+    EmbeddedDatabaseGuard(String dataSource) {
+        this.dataSource = dataSource;
+    }
 
     Connection wrap(Connection connection) {
         return Proxies.of(ConnectionProxy.class, (self, method, arguments) -> {

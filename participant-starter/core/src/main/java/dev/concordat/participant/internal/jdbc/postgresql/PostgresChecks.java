@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Checks the version of a PostgreSQL server, its slots for prepared transactions, and the fence table. */
-record PostgresChecks(DataSource dataSource) implements DatabaseChecks {
+final class PostgresChecks implements DatabaseChecks {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresChecks.class);
 
@@ -41,6 +41,12 @@ record PostgresChecks(DataSource dataSource) implements DatabaseChecks {
             "Set max_prepared_transactions in postgresql.conf to at least the sum of the connection pool sizes"
                     + " of all participants on this server (100 is a good start; on standbys at least the same)"
                     + " and restart PostgreSQL.");
+
+    private final DataSource dataSource;
+
+    PostgresChecks(DataSource dataSource) {
+        this.dataSource = dataSource;
+    }
 
     @Override
     public void requireSupported(DatabaseMetaData product) throws SQLException {

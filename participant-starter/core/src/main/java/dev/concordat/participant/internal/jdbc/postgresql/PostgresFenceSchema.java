@@ -22,10 +22,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * Creates the fence table if it is missing, and leaves an existing table unchanged, however it was created. Several
  * instances may do so concurrently. Thread-safe.
- *
- * <p>The connections must use the role that will write the rows, and may be in auto-commit mode.
  */
-record PostgresFenceSchema(DataSource dataSource) {
+final class PostgresFenceSchema {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresFenceSchema.class);
 
@@ -54,6 +52,13 @@ record PostgresFenceSchema(DataSource dataSource) {
 
     /** SQLSTATEs that mean that another session, which does not use the lock, created the table concurrently. */
     private static final Set<String> CONCURRENT_CREATE_STATES = Set.of("23505", "42P07", "42710", "55P03", "40P01");
+
+    private final DataSource dataSource;
+
+    /** The connections must use the role that will write the rows, and may be in auto-commit mode. */
+    PostgresFenceSchema(DataSource dataSource) {
+        this.dataSource = dataSource;
+    }
 
     /** Returns the statements that create the table. */
     static String sql() {
