@@ -1,16 +1,21 @@
 package dev.concordat.verification.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.GlobalDeadlockException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -26,6 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.TransientDataAccessException;
+import org.springframework.http.MediaType;
+import org.springframework.web.client.RestClient;
 
 /** Tests that each cycle of waiting transactions costs one victim, and contention without a cycle none. */
 @ExtendWith(Ledgers.Shared.class)
@@ -118,6 +125,29 @@ class DeadlockIT {
                 .isInstanceOf(GlobalDeadlockException.class)
                 .hasMessageContainingAll(lock, "account in ledger-0"));
         await().until(() -> ledgers.balance(0, account) == 1);
+    }
+
+    /** The abort releases the victim's locks, so its statement may succeed before it can be cancelled. */
+    @Test
+    void victimThatLearnsOfTheAbortFromItsCommitGetsTheCycle() {
+        int account = ledgers.newAccount();
+        RestClient coordinator = RestClient.create(SharedServers.shared().coordinator());
+
+        assertThatThrownBy(() -> ledgers.bean(0, GlobalTransactionTemplate.class)
+                        .execute(GlobalTransactionOptions.DEFAULTS, transaction -> {
+                            ledgers.post(1, "/add/" + account);
+                            return coordinator
+                                    .post()
+                                    .uri(
+                                            "/v1/transactions/{id}/abort",
+                                            Objects.requireNonNull(transaction).id())
+                                    .contentType(MediaType.APPLICATION_JSON)
+                                    .body(Map.of("reason", "deadlock: A waits for B, B waits for A"))
+                                    .retrieve()
+                                    .toBodilessEntity();
+                        }))
+                .isInstanceOf(GlobalDeadlockException.class)
+                .hasMessageContaining("A waits for B, B waits for A");
     }
 
     @Test

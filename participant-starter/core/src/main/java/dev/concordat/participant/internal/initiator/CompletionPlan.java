@@ -71,7 +71,7 @@ public final class CompletionPlan {
             return new Step.Completed();
         }
         if (reply instanceof CommitReply.Aborted aborted) {
-            return new Step.Aborted(aborted.reason(), null);
+            return new Step.Aborted(aborted.reason(), aborted.detail());
         }
         if (reply instanceof CommitReply.NothingDecided nothing) {
             // No other process has the branch list and the commit is not resent, so the transaction can no longer

@@ -18,8 +18,17 @@ public sealed interface CommitReply {
         }
     }
 
-    /** The decision to abort is durable. */
-    record Aborted(String reason) implements CommitReply {
+    /**
+     * The decision to abort is durable.
+     *
+     * @param detail the coordinator's explanation, such as the cycle of a deadlock
+     */
+    record Aborted(String reason, @Nullable String detail) implements CommitReply {
+
+        public Aborted(String reason) {
+            this(reason, null);
+        }
+
         @Override
         public String toString() {
             return "aborted (" + reason + ")";

@@ -29,7 +29,7 @@ public record DecisionResponse(int status, String type, String transactionStatus
         }
         String slug = ProblemType.slugOf(type);
         if (status == CONFLICT && slug.equals("transaction-aborted")) {
-            return new CommitReply.Aborted(reason.isEmpty() ? "unknown" : reason);
+            return new CommitReply.Aborted(reason.isEmpty() ? "unknown" : reason, detail.isEmpty() ? null : detail);
         }
         if (status == CONFLICT && slug.equals("transaction-committed")) {
             return new CommitReply.Committed(false);

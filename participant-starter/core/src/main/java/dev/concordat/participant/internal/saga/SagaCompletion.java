@@ -90,7 +90,7 @@ record SagaCompletion(BranchScope scope, SagaContext saga, Suspensions suspensio
         registry.seal();
         CommitReply failure = suspensions.suspend(scope, claim, List.of()).orElse(null);
         if (failure instanceof CommitReply.Aborted aborted) {
-            throw new GlobalTransactionAbortedException(scope.transaction(), aborted.reason(), null, cause);
+            throw new GlobalTransactionAbortedException(scope.transaction(), aborted.reason(), aborted.detail(), cause);
         }
         if (failure != null) {
             cause.addSuppressed(new UnknownOutcomeException(scope.transaction(), failure.toString(), null));
