@@ -2,6 +2,9 @@ package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.DeadlockView;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -20,6 +23,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -66,6 +72,29 @@ class ReleasedApiTest {
                         .filter(line -> released.stream().anyMatch(each -> each.startsWith(typeOf(line) + " "))))
                 .as("new methods without a default")
                 .isEmpty();
+    }
+
+    @Test
+    void releasedRecordPatternsAndExhaustiveSwitchesCompile(@TempDir Path directory) throws IOException {
+        List<String> switches = Files.readAllLines(RELEASED).stream()
+                .filter(line -> line.contains(PatternSource.MATCHES))
+                .toList();
+
+        assertThat(switches).isNotEmpty();
+        assertThat(PatternSource.compile(switches, directory)).isEmpty();
+    }
+
+    /** Negative controls: the signatures of a release that lacked the last component, constant or subtype. */
+    @ParameterizedTest
+    @ValueSource(classes = {DeadlockView.class, AbortReason.class, CommitReply.class})
+    void addedComponentConstantOrSubtypeDoesNotCompile(Class<?> type, @TempDir Path directory) throws IOException {
+        String current = type.getName()
+                + PatternSource.MATCHES
+                + PatternSource.casesOf(type).orElseThrow();
+        String earlier = current.replaceFirst(", var \\w+(?=\\))| \\| [^|]+$", "");
+
+        assertThat(PatternSource.compile(List.of(current), directory)).isEmpty();
+        assertThat(PatternSource.compile(List.of(earlier), directory)).contains("Application.java:2");
     }
 
     private static Set<String> current(List<String> released) {
