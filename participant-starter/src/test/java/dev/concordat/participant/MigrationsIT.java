@@ -7,10 +7,12 @@ import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the jar's migrations with the tools that they are written for, while the starter itself creates nothing. */
+@Tag("long")
 class MigrationsIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

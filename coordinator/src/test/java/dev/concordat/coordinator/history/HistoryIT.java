@@ -31,12 +31,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.dao.DataAccessException;
 
 /** Tests the history in a real database: rows are written once, found by every criterion, and purged on time. */
 @Timeout(300)
+@Tag("long")
 class HistoryIT {
 
     private static final Duration LONG = Duration.ofDays(10_000);

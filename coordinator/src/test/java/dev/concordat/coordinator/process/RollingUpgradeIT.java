@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * impossible (S18).
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
+@Tag("exhaustive")
 class RollingUpgradeIT {
 
     /** A start from the jar takes 15 s of CPU time, and other tests compete for the CPU. */
@@ -94,7 +94,6 @@ class RollingUpgradeIT {
 
     /** Held branches need level 2, so none is written while any member cannot read it. */
     @Test
-    @Tag("exhaustive")
     void heldBranchIsRejectedUntilTheLastOlderNodeIsUpgraded() throws Exception {
         Path firstLevel = OtherVersion.supporting(1, directory.resolve("previous"));
         ProcessCluster cluster = new ProcessCluster(directory);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three processes, whose clocks libfaketime sets wrong. */
-@Tag("long")
+@Tag("exhaustive")
 class WrongClockIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 @SequentialApplicationTests
+@Tag("long")
 class LraApiTest {
 
     private static final String BASE = "http://balancer.example/lra-coordinator";
@@ -140,7 +141,6 @@ class LraApiTest {
     }
 
     @Test
-    @Tag("long")
     void aNodeWithoutTheSettingServesNoApiButFinishesStoredLras() throws IOException {
         String lra = start("");
         put(lra, service.links("a", "compensate", "after"));

@@ -1,7 +1,6 @@
 package dev.concordat.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -11,10 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that the protocol model satisfies every property, and that no property holds vacuously. The runs are
@@ -43,12 +44,15 @@ class ModelTest {
 
     @Tag("exhaustive")
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"ALONE", "HELD_ENDS", "CARRIED", "HELD", "LIVE", "DECIDED"})
+    @MethodSource("largeConfigurations")
     void largeConfigurationSatisfiesItsProperties(BaselineConfiguration baselineConfiguration) throws Exception {
-        assumeTrue(!baselineConfiguration.isLong() || Boolean.getBoolean("soak"), "only with -Dsoak");
         assertSatisfied(baselineConfiguration);
+    }
+
+    static Stream<BaselineConfiguration> largeConfigurations() {
+        Set<String> smaller = Set.of("ALONE", "HELD_ENDS", "CARRIED", "HELD", "LIVE", "DECIDED");
+        return Stream.of(BaselineConfiguration.values())
+                .filter(each -> !smaller.contains(each.name()) && (!each.isLong() || Boolean.getBoolean("soak")));
     }
 
     private static void assertSatisfied(BaselineConfiguration baselineConfiguration) throws Exception {

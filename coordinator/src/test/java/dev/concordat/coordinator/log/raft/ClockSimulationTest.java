@@ -6,10 +6,12 @@ import dev.concordat.coordinator.transaction.Command;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class ClockSimulationTest {
 
     private static final int SEEDS = 40;

@@ -41,6 +41,7 @@ class ProbeIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void strictModeLeavesNoRowsOfThreadsWithoutAContext() throws IOException {
         PlanOptions strict = PlanOptions.strict();
         run(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests consistent reads on PostgreSQL with a real coordinator, and across the failures of both. */
-@Tag("exhaustive")
+@Tag("long")
 class FailoverReadsIT extends ConsistentReadCases {
 
     private final LocalPostgres postgres = closeLater(InstalledPostgres.preferredIn(LocalPostgres::start));

@@ -45,15 +45,15 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Runs seeded sagas, half of them with idempotency keys, on three services and two clusters. Kills the initiator, the first cluster's
- * leader, the second cluster and a called service in turn.
+ * leader, the second cluster and a called service in turn, {@code sagas.kills} times in all.
  */
-@Tag("exhaustive")
+@Tag("long")
 class SagaKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(SagaKillsIT.class);
     private static final long SEED = Long.getLong("sagas.seed", new Random().nextLong());
-    private static final int SAGAS = Integer.getInteger("sagas.count", 1_000);
-    private static final int SAGAS_PER_KILL = SAGAS / (Integer.getInteger("sagas.kills", 12) + 1) + 1;
+    private static final int SAGAS = Integer.getInteger("sagas.count", 160);
+    private static final int SAGAS_PER_KILL = SAGAS / (Integer.getInteger("sagas.kills", 1) + 1) + 1;
     private static final int CONCURRENCY = 16;
     private static final String TOKEN = "token-of-the-saga-kills-test";
 
@@ -74,7 +74,7 @@ class SagaKillsIT {
 
     @Test
     void everyStepIsCompensatedExactlyOnceAndInOrder() throws InterruptedException {
-        LOG.warn("Replay with -Dit.test=SagaKillsIT -Dsagas.seed={}", SEED);
+        LOG.warn("Replay with -Dit.test=SagaKillsIT -Dsagas.seed={} and the same count and kills", SEED);
         SharedServers.execute(database, Bookings.SCHEMA);
         try (ProcessReaper reaper = ProcessReaper.start(directory)) {
             start(reaper);

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs every {@link Scenario} on each setup, and checks all connections of the pool after each. */
+@Tag("long")
 class PoolMatrixIT {
 
     /** Each pool once. Together they have both databases in both commit modes, and each proxy on both databases. */

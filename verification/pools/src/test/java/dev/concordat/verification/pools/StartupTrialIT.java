@@ -33,6 +33,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that a service fails to start if its branches could not work, and only then. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class StartupTrialIT {
 
     @ParameterizedTest
@@ -109,7 +110,6 @@ class StartupTrialIT {
                 .isEmpty();
     }
 
-    @Tag("long")
     @Test
     void nextStartRollsBackTheBranchOfAnInterruptedTrial() {
         Database database = RunningService.createDatabase(Server.POSTGRESQL);
