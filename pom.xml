@@ -769,7 +769,7 @@
         <it.test>SoakIT</it.test>
       </properties>
     </profile>
-    <!-- mvn -Pmysql -Dtest.mysql=DIR verify: the tests of the MySQL dialect against an installed server; see .ci/mysql. -->
+    <!-- mvn -Pmysql -Dtest.mysql=DIR verify: the tests of the MySQL dialect against an installed server; see .ci/release. -->
     <profile>
       <id>mysql</id>
       <properties>
