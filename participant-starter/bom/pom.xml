@@ -6,7 +6,7 @@
   <!-- No parent: importing this must not change the versions that an application's Spring Boot manages. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: BOM</name>
   <description>Versions of the Concordat artifacts that applications use</description>
@@ -53,6 +53,96 @@
 
   <build>
     <plugins>
+      <!-- Releases 0.1 to 0.4 had the version 0.1.0-SNAPSHOT. These two plugins install POMs that lead from it to this one. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>relocations</id>
+            <phase>verify</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <macrodef name="relocate">
+                  <attribute name="name"/>
+                  <attribute name="template" default="jar"/>
+                  <sequential>
+                    <copy file="src/relocations/@{template}.xml" tofile="target/@{name}.pom" overwrite="true">
+                      <filterset>
+                        <filter token="artifact" value="concordat-@{name}"/>
+                        <filter token="version" value="${project.version}"/>
+                      </filterset>
+                    </copy>
+                  </sequential>
+                </macrodef>
+                <relocate name="spring-boot-starter"/>
+                <relocate name="spring-boot3-starter"/>
+                <relocate name="participant-core"/>
+                <relocate name="test"/>
+                <relocate name="outbox"/>
+                <relocate name="protocol"/>
+                <relocate name="db-migrations"/>
+                <relocate name="bom" template="bom"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.1.4</version>
+        <executions>
+          <execution>
+            <id>spring-boot-starter</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/spring-boot-starter.pom</file><pomFile>target/spring-boot-starter.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>spring-boot3-starter</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/spring-boot3-starter.pom</file><pomFile>target/spring-boot3-starter.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>participant-core</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/participant-core.pom</file><pomFile>target/participant-core.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>test</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/test.pom</file><pomFile>target/test.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>outbox</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/outbox.pom</file><pomFile>target/outbox.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>protocol</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/protocol.pom</file><pomFile>target/protocol.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>db-migrations</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/db-migrations.pom</file><pomFile>target/db-migrations.pom</pomFile></configuration>
+          </execution>
+          <execution>
+            <id>bom</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration><file>target/bom.pom</file><pomFile>target/bom.pom</pomFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Maven resolves the prefix of "mvn spotless:apply" in each module. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>

@@ -48,7 +48,7 @@ public final class ViewMapper {
         return of(transaction, List.of());
     }
 
-    /** Adds the marker branch without which a starter of fd425c5c would not resume a suspended saga (ADR 84). */
+    /** Adds the marker branch without which a starter of release 0.4 would not resume a suspended saga (ADR 84). */
     TransactionView forStarter(GlobalTransaction transaction) {
         BranchId marker = transaction instanceof Active saga && saga.isSaga() ? TurnMarkers.missingIn(saga) : null;
         if (marker == null) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Interprets the read-only branches {@code suspended.n} and {@code resumed.n}, with which starters take turns below feature
- * level 9, and that of fd425c5c at any level (ADR 84).
+ * level 9, and that of release 0.4 at any level (ADR 84).
  */
 public final class TurnMarkers {
 

@@ -9,10 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import org.springframework.core.io.FileSystemResource;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * The jars of a released version, built from the Git history of this repository. They are kept in {@code target/releases}, so
+ * The jars of a released version, built from the Git history of this repository. They are kept in {@code target/release-jars}, so
  * each version is built once.
  */
 public record Release(Path directory) {
@@ -23,14 +26,16 @@ public record Release(Path directory) {
 
     private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
     private static final List<String> STARTER = List.of(
-            "participant-starter/target/concordat-spring-boot-starter-0.1.0-SNAPSHOT.jar",
-            "participant-starter/core/target/concordat-participant-core-0.1.0-SNAPSHOT.jar",
-            "protocol/target/concordat-protocol-0.1.0-SNAPSHOT.jar",
-            "db-migrations/target/concordat-db-migrations-0.1.0-SNAPSHOT.jar");
+            "participant-starter/target/concordat-spring-boot-starter.jar",
+            "participant-starter/core/target/concordat-participant-core.jar",
+            "protocol/target/concordat-protocol.jar",
+            "db-migrations/target/concordat-db-migrations.jar");
 
-    /** Builds the commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
-    public static Release of(String commit) throws IOException, InterruptedException {
-        Release release = new Release(Path.of("target/releases", commit).toAbsolutePath());
+    /** Builds a release, such as 0.4, or a commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
+    public static Release of(String version) throws IOException, InterruptedException {
+        String commit =
+                load(REPOSITORY.resolve("verification/releases.properties")).getProperty(version, version);
+        Release release = new Release(Path.of("target/release-jars", commit).toAbsolutePath());
         if (!Files.exists(release.directory)) {
             release.build(commit);
         }
@@ -65,14 +70,21 @@ public record Release(Path directory) {
             Release draft =
                     new Release(Files.createTempDirectory(Files.createDirectories(directory.getParent()), "draft-"));
             Files.copy(source.resolve(COORDINATOR), draft.coordinator());
+            String version = load(source.resolve("protocol/target/maven-archiver/pom.properties"))
+                    .getProperty("version");
             for (String jar : STARTER) {
+                Path built = source.resolve(jar.replace(".jar", "-" + version + ".jar"));
                 // The first releases have no separate core.
-                if (Files.exists(source.resolve(jar))) {
-                    Files.copy(source.resolve(jar), draft.kept(jar));
+                if (Files.exists(built)) {
+                    Files.copy(built, draft.kept(jar));
                 }
             }
             Files.move(draft.directory, directory);
         }
+    }
+
+    private static Properties load(Path file) throws IOException {
+        return PropertiesLoaderUtils.loadProperties(new FileSystemResource(file));
     }
 
     /** Returns the build command, which skips the tests and static checks that the release has already passed. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that a service with a released starter and one with this build's starter share transactions, under a
  * coordinator of either version. Neither has a setting that selects how phase two is delivered. {@code -Dreleases}
- * lists the commits to test; the default is the latest release.
+ * lists the releases to test; the default is the latest release.
  */
 @Tag("long")
 class ReleasedVersionsIT {
@@ -34,25 +34,25 @@ class ReleasedVersionsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     /** This release predates conversations. */
-    private static final String FIRST_RELEASE = "d2658bf";
+    private static final String FIRST_RELEASE = "0.1";
 
     /** The last release whose starter knows only one cluster. */
-    private static final String SINGLE_CLUSTER_RELEASE = "ed79d6b0";
+    private static final String SINGLE_CLUSTER_RELEASE = "0.2";
 
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "fd425c5c").split(","));
+        return Stream.of(System.getProperty("releases", "0.4").split(","));
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void releasedStarterWorksWithThisCoordinator(String commit) throws Exception {
-        assertBothStartersWork(commit, SharedServers.shared().coordinator(), "upgraded");
+    void releasedStarterWorksWithThisCoordinator(String version) throws Exception {
+        assertBothStartersWork(version, SharedServers.shared().coordinator(), "upgraded");
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void thisStarterWorksWithReleasedCoordinator(String commit) throws Exception {
-        Path jar = Release.of(commit).coordinator();
+    void thisStarterWorksWithReleasedCoordinator(String version) throws Exception {
+        Path jar = Release.of(version).coordinator();
         Path data = Files.createTempDirectory("concordat-released-");
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
         Map<String, String> settings = Map.of(
@@ -61,24 +61,24 @@ class ReleasedVersionsIT {
                 "concordat.data-dir", data.resolve("log").toString());
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             ServiceProcess.awaitReady(
-                    ServiceProcess.start("coordinator-" + commit, jar, List.of(), settings, url, leash));
+                    ServiceProcess.start("coordinator-" + version, jar, List.of(), settings, url, leash));
 
-            assertBothStartersWork(commit, url, "released");
+            assertBothStartersWork(version, url, "released");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = SINGLE_CLUSTER_RELEASE)
     @Tag("exhaustive")
-    void releasedStarterInTheMiddleOfAChainCommitsOnlyAtTheDefaultCluster(String commit, @TempDir Path data)
+    void releasedStarterInTheMiddleOfAChainCommitsOnlyAtTheDefaultCluster(String version, @TempDir Path data)
             throws Exception {
         try (ProcessReaper leash = ProcessReaper.start(data);
-                CounterServices released = new CounterServices(Release.of(commit));
+                CounterServices released = new CounterServices(Release.of(version));
                 CounterServices current = new CounterServices()) {
             URI usual = SharedServers.shared().coordinator();
             JavaProcess b = SingleNodeCluster.start("b", data, leash);
             List<CounterDatabase> counters = Stream.of("b", "middle", "default")
-                    .map(role -> CounterDatabase.create("chain_" + commit + "_" + role))
+                    .map(role -> CounterDatabase.create("chain_" + version.replace('.', '_') + "_" + role))
                     .toList();
             String nodes = "concordat.coordinator.clusters.b.urls";
             JavaProcess choosesB = start(
@@ -120,11 +120,11 @@ class ReleasedVersionsIT {
         }
     }
 
-    private static void assertBothStartersWork(String commit, URI coordinator, String prefix) throws Exception {
-        try (CounterServices released = new CounterServices(Release.of(commit));
+    private static void assertBothStartersWork(String version, URI coordinator, String prefix) throws Exception {
+        try (CounterServices released = new CounterServices(Release.of(version));
                 CounterServices current = new CounterServices()) {
             List<CounterDatabase> counters = Stream.of("old", "new")
-                    .map(age -> CounterDatabase.create(prefix + "_" + commit + "_" + age))
+                    .map(age -> CounterDatabase.create(prefix + "_" + version.replace('.', '_') + "_" + age))
                     .toList();
             JavaProcess older = start(released, counters.getFirst(), coordinator);
             JavaProcess newer = start(current, counters.getLast(), coordinator);
@@ -137,7 +137,7 @@ class ReleasedVersionsIT {
                 awaitValue(counters, ++commits);
                 assertThat(current.call(initiator, "/roll-back", callee).get()).isEqualTo(500);
                 awaitValue(counters, commits);
-                if (!commit.startsWith(FIRST_RELEASE)) {
+                if (!version.equals(FIRST_RELEASE)) {
                     assertThat(current.call(initiator, "/conversation", callee).get())
                             .isEqualTo(200);
                     awaitValue(counters, ++commits);

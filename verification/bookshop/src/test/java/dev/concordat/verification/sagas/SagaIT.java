@@ -678,7 +678,7 @@ class SagaIT {
     @Tag("exhaustive")
     void releasedStarterAndCoordinatorRejectASagaBeforeAnyWork(@TempDir Path directory)
             throws IOException, InterruptedException {
-        Release release = Release.of("f755560d");
+        Release release = Release.of("0.3");
         List<Path> classPath = Stream.concat(
                         release.starter().stream(),
                         ServiceJar.classPath().stream().filter(entry -> !entry.toString()

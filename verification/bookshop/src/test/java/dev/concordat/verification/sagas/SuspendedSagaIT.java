@@ -343,7 +343,7 @@ class SuspendedSagaIT {
     void instancesOfThePreviousReleaseTakeTurnsWithCurrentOnes(@TempDir Path directory)
             throws IOException, InterruptedException {
         List<Path> classPath = Stream.concat(
-                        Release.of("fd425c5c").starter().stream(),
+                        Release.of("0.4").starter().stream(),
                         ServiceJar.classPath().stream().filter(entry -> !entry.toString()
                                 .matches(".*/(participant-starter|protocol|db-migrations|dev/concordat)/.*")))
                 .toList();
@@ -388,7 +388,7 @@ class SuspendedSagaIT {
         settings.put("concordat.coordinator.urls", url.toString());
         try (ProcessReaper reaper = ProcessReaper.start(directory)) {
             JavaProcess released = ServiceProcess.start(
-                    "turn-released-coordinator", Release.of("fd425c5c").coordinator(), List.of(), node, url, reaper);
+                    "turn-released-coordinator", Release.of("0.4").coordinator(), List.of(), node, url, reaper);
             released.awaitReady();
             try (ConfigurableApplicationContext context = start(settings)) {
                 Agency early = context.getBean(Agency.class);
