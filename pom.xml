@@ -21,6 +21,7 @@
     <module>protocol</module>
     <module>db-migrations</module>
     <module>docs/spec</module>
+    <module>participant-starter/version-check</module>
     <module>participant-starter/core</module>
     <module>participant-starter/outbox</module>
     <module>participant-starter/test</module>
@@ -138,6 +139,11 @@
       <dependency>
         <groupId>dev.concordat</groupId>
         <artifactId>concordat-participant-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-version-check</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,6 +22,10 @@
       <artifactId>concordat-participant-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-version-check</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>

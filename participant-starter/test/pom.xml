@@ -19,6 +19,10 @@
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-participant-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-version-check</artifactId>
+    </dependency>
     <!-- The application brings these, in the versions of its Spring Boot. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
