@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One call as the application sees it, with all its redirects and the reading of its body. If it fails, none of its exchanges
@@ -18,31 +21,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApplicationCall implements CallFailures.Listener {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationCall.class);
     private static final int FIRST_ERROR = 400;
 
     private final List<OutgoingCall> exchanges = new CopyOnWriteArrayList<>();
     private final List<Write> writes = new ArrayList<>();
     private final @Nullable ApplicationCall outer;
 
-    /** An exchange that has reported work, with the {@code Location} header of its response. */
-    private record Write(
-            OutgoingCall exchange,
-            String method,
-            URI address,
-            @Nullable String location) {
+    /** An exchange that has reported work. The body is computed only to compare two requests. */
+    private record Write(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
 
-        /** Ignores the query and the body, because an interceptor may change them for each attempt. */
-        boolean isRepeatedBy(Write later) {
+        boolean hasSameTarget(Write later) {
             return exchange.hasWork()
                     && !exchange.equals(later.exchange)
                     && method.equals(later.method)
                     && Objects.equals(address.getAuthority(), later.address.getAuthority())
-                    && Objects.equals(address.getPath(), later.address.getPath())
-                    && (address.equals(later.address) || !redirectsToQuery(later.address.getRawQuery()));
+                    && Objects.equals(address.getPath(), later.address.getPath());
         }
 
-        private boolean redirectsToQuery(@Nullable String query) {
-            return location != null && location.endsWith(query == null ? address.getRawPath() : "?" + query);
+        /** Strict mode ignores the query and the body, because an interceptor may change them for each attempt. */
+        boolean hasSameContent(Write later) {
+            return exchange.scope().policy().strict()
+                    || (address.equals(later.address) && body.get().equals(later.body.get()));
         }
     }
 
@@ -63,24 +63,29 @@ final class ApplicationCall implements CallFailures.Listener {
     }
 
     /**
-     * Aborts if this exchange and one of the same call, method and path have both written. Neither can be left out, because
+     * Aborts if this exchange and an equal request of the same call have both written. Neither can be left out, because
      * the application may receive either response. Call it after the response is recorded.
      */
-    synchronized void checkRepeat(OutgoingCall exchange, String method, URI address, @Nullable String location) {
+    synchronized void checkRepeat(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
         if (outer != null) {
-            outer.checkRepeat(exchange, method, address, location);
+            outer.checkRepeat(exchange, method, address, body);
         }
         if (!exchange.hasWork()) {
             return;
         }
-        Write write = new Write(exchange, method, address, location);
-        if (writes.stream().anyMatch(earlier -> earlier.isRepeatedBy(write))) {
+        Write write = new Write(exchange, method, address, body);
+        if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write) && earlier.hasSameContent(write))) {
             exchange.scope()
                     .branches()
                     .setRollbackOnly(
                             "lost-call",
                             "the request to " + CallTarget.of(address) + " was repeated after it had succeeded, so its"
                                     + " work would commit twice. Let interceptors retry only errors");
+        } else if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write))) {
+            LOG.warn(
+                    "One call has sent two different writes to the same path, and both will commit. If the second is a retry,"
+                            + " let interceptors retry only errors. concordat.strict=true aborts, target={}",
+                    CallTarget.of(address));
         }
         writes.add(write);
     }

@@ -109,7 +109,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     private static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
         if (context.getOrDefault(CONTEXT_KEY, null) instanceof BranchScope scope) {
-            return scope.tasks().hasReleasedPipelines() ? null : scope;
+            return scope;
         }
         boolean outside =
                 Boolean.TRUE.equals(context.getOrDefault(ThreadBinding.OUTSIDE_KEY, ThreadBinding.isOutside()));
@@ -154,11 +154,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                         ? context.put(NonRedirectingConnector.CallMarker.class, redirectState)
                         : context)
                 .flatMap(response -> recordResponse(call, response))
-                .doOnNext(response -> whole.checkRepeat(
-                        call,
-                        request.method().name(),
-                        request.url(),
-                        response.headers().asHttpHeaders().getFirst(HttpHeaders.LOCATION)))
+                .doOnNext(response -> whole.checkRepeat(call, request.method().name(), request.url(), request::body))
                 .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
                 .doOnCancel(() -> call.onNoResponse("the call was canceled"))
                 .flatMap(response -> {

@@ -11,6 +11,7 @@ import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import org.springframework.http.HttpHeaders;
@@ -82,11 +83,8 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
                 // An outer interceptor may retry.
                 InterceptorChain.rewindTo(this, execution);
             }
-            whole.checkRepeat(
-                    opened.get(),
-                    hop.getMethod().name(),
-                    hop.getURI(),
-                    response.getHeaders().getFirst(HttpHeaders.LOCATION));
+            ByteBuffer sent = ByteBuffer.wrap(content);
+            whole.checkRepeat(opened.get(), hop.getMethod().name(), hop.getURI(), () -> sent);
             Optional<Redirect> redirect = hops < Redirect.MAX_HOPS ? redirect(hop, response) : Optional.empty();
             if (redirect.isEmpty()) {
                 return response;

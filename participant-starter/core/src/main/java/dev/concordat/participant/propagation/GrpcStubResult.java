@@ -39,7 +39,7 @@ final class GrpcStubResult<R> extends SimpleForwardingClientCallListener<R> {
     /** Adds an attempt whose response is recorded. The stub may have failed already, as at an interceptor's timeout. */
     void add(OutgoingCall attempt, URI address) {
         whole.add(attempt);
-        whole.checkRepeat(attempt, "POST", address, null);
+        whole.checkRepeat(attempt, "POST", address, () -> "");
         String problem = failure;
         if (problem != null) {
             whole.discard(problem);

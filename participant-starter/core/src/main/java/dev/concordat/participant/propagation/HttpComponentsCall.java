@@ -76,8 +76,8 @@ final class HttpComponentsCall {
         call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
                 .map(NameValuePair::getValue)
                 .toList());
-        Header location = response.getFirstHeader("Location");
-        whole.checkRepeat(call, request.getMethod(), address(request), location == null ? null : location.getValue());
+        // The body is not compared, because an entity may be readable only once.
+        whole.checkRepeat(call, request.getMethod(), address(request), () -> "");
     }
 
     void onNoResponse(OutgoingCall call, HttpRequest request, Throwable failure) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import okhttp3.Connection;
 import okhttp3.Interceptor;
 import okhttp3.Request;
+import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
 import okio.Buffer;
@@ -139,11 +140,28 @@ final class OkHttpCall {
             ApplicationCall attempt = new ApplicationCall();
             attempt.add(call.call());
             Response recorded = record(call, restoreStatus(call, response));
-            whole.checkRepeat(call.call(), request.method(), address, response.header("Location"));
+            whole.checkRepeat(call.call(), request.method(), address, () -> content(request));
             return watchBody(recorded, attempt);
         } catch (RuntimeException e) {
             response.close();
             throw e;
+        }
+    }
+
+    /** Returns the bytes of the request's body, or the body itself if it cannot be written again. */
+    private static Object content(Request request) {
+        RequestBody body = request.body();
+        if (body != null && body.isOneShot()) {
+            return body;
+        }
+        Buffer content = new Buffer();
+        try {
+            if (body != null) {
+                body.writeTo(content);
+            }
+            return content;
+        } catch (IOException notRepeatable) {
+            return request;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.RestClients;
 import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
@@ -42,7 +43,6 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientAdapter;
-import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.support.WebClientAdapter;
@@ -278,15 +278,14 @@ class OuterFailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/ok, lost-call", "/ok?nonce=2, lost-call", "/other, none"})
-    void anOkHttpInterceptorMustNotSendTheSameWriteTwice(String secondPath, String abortCause) throws IOException {
+    @CsvSource({"1, lost-call", "2, none"})
+    void anOkHttpInterceptorMustNotSendTheSameWriteTwice(byte secondBody, String abortCause) throws IOException {
         OkHttpClient client = withFirst(chain -> {
             Request.Builder request = chain.request().newBuilder();
             chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
                     .close();
-            return chain.proceed(request.url(server.url(secondPath))
-                    .post(RequestBody.create(new byte[] {2}))
-                    .build());
+            return chain.proceed(
+                    request.post(RequestBody.create(new byte[] {secondBody})).build());
         });
 
         TestClient.get(client, ok);
@@ -295,8 +294,8 @@ class OuterFailuresTest {
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {1, 2})
-    void aRestClientsInterceptorMustNotSendTheSameWriteTwice(byte secondBody) {
+    @CsvSource({"1, lost-call", "2, none"})
+    void aRestClientsInterceptorMustNotSendTheSameWriteTwice(byte secondBody, String abortCause) {
         RestClient client = instrument(RestClient.builder().requestInterceptor((request, body, execution) -> {
             execution.execute(request, new byte[] {1}).close();
             return execution.execute(request, new byte[] {secondBody});
@@ -304,14 +303,24 @@ class OuterFailuresTest {
 
         client.post().uri(ok).body(new byte[] {1}).retrieve().toBodilessEntity();
 
-        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+        assertThat(transaction.abortCause()).isEqualTo(abortCause);
     }
 
     @Test
-    void aRedirectToAnotherQueryIsNoRepeat() throws IOException {
-        TestClient.get(okHttp(), server.url("/pages"));
+    void strictModeRecognizesARepeatWithAnotherQueryAndBody() throws IOException {
+        OkHttpClient client = withFirst(chain -> {
+            Request.Builder request = chain.request().newBuilder();
+            chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
+                    .close();
+            return chain.proceed(request.url(ok + "?nonce=2")
+                    .post(RequestBody.create(new byte[] {2}))
+                    .build());
+        });
+        try (BoundTransaction strict = new BoundTransaction(new ScopePolicy(true, true))) {
+            TestClient.get(client, ok);
 
-        assertThat(transaction.committed()).containsExactly("1", "2");
+            assertThat(strict.abortCause()).isEqualTo("lost-call");
+        }
     }
 
     @Test
@@ -319,9 +328,7 @@ class OuterFailuresTest {
         WebClient client = bean(webClient(), WebClient.Builder.class)
                 .filters(filters -> filters.add(0, (request, next) -> next.exchange(request)
                         .flatMap(ClientResponse::releaseBody)
-                        .then(next.exchange(ClientRequest.from(request)
-                                .body((message, context) -> request.body().insert(message, context))
-                                .build()))))
+                        .then(next.exchange(request))))
                 .build();
 
         client.get().uri(ok).retrieve().toBodilessEntity().block();

@@ -65,11 +65,10 @@ final class ScriptedParticipant implements AutoCloseable {
                 .ifPresent(snapshot -> headers.set(SnapshotHeader.ECHO, snapshot.echo()));
         headers.set("Content-Type", "application/json");
         headers.set("Cache-Control", "max-age=600");
-        boolean lacksPage = exchange.getRequestURI().toString().equals("/pages");
-        headers.set("Location", lacksPage ? "/pages?page=1" : "/error");
+        headers.set("Location", "/error");
         byte[] body =
                 (path.equals("/garbled") ? "{{" : Integer.toString(requests.size())).getBytes(StandardCharsets.UTF_8);
-        int status = lacksPage || path.equals("/redirect") ? 303 : path.endsWith("/error") ? 500 : 200;
+        int status = path.equals("/redirect") ? 303 : path.endsWith("/error") ? 500 : 200;
         exchange.sendResponseHeaders(status, body.length + (path.equals("/truncated") ? 10 : 0));
         exchange.getResponseBody().write(body);
         exchange.getResponseBody().flush();
