@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -23,32 +22,20 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("long")
 class GeneratedServicesIT {
 
-    /** The suites are ordered by the number of pairs that they add, so the first ones cover most. */
-    private static final int FIRST_SUITES = 12;
-
-    private final @Nullable Long seed = Long.getLong("services.seed");
-    private final @Nullable Long count = Long.getLong("services.count");
-    private final boolean isPairwise = seed == null && count == null;
-
     /** The time that all failures of a run may spend on shrinking. */
     private Duration shrinkingLeft = Duration.ofSeconds(Long.getLong("services.shrink", 180));
 
     @TestFactory
     Stream<DynamicTest> plansAreAtomicTransparentAndClean() {
-        return tests(isPairwise ? Pairwise.suites().stream().limit(FIRST_SUITES) : selectedSuites());
+        return DynamicTest.stream(suites(), suite -> "seed " + suite.seed(), this::run);
     }
 
-    @TestFactory
-    @Tag("exhaustive")
-    Stream<DynamicTest> remainingPairsAreAtomicTransparentAndClean() {
-        return tests(isPairwise ? Pairwise.suites().stream().skip(FIRST_SUITES) : Stream.empty());
-    }
-
-    private Stream<DynamicTest> tests(Stream<Suite> suites) {
-        return DynamicTest.stream(suites, suite -> "seed " + suite.seed(), this::run);
-    }
-
-    private Stream<Suite> selectedSuites() {
+    private static Stream<Suite> suites() {
+        Long seed = Long.getLong("services.seed");
+        Long count = Long.getLong("services.count");
+        if (seed == null && count == null) {
+            return Pairwise.suites().stream();
+        }
         long first = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
         return LongStream.range(first, first + (count == null ? 1 : count))
                 .mapToObj(Generator::suite)
