@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.hibernate.CachePostProcessor;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import dev.concordat.participant.internal.threads.ContextlessPipelines;
+import dev.concordat.participant.internal.threads.EnclosingTransactionsAccessor;
 import dev.concordat.participant.internal.threads.ReactorPropagation;
 import io.micrometer.context.ContextRegistry;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -41,7 +42,9 @@ class LibraryHooksAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "concordatContextPropagation")
         static BeanFactoryPostProcessor concordatContextPropagation() {
-            return beans -> ContextRegistry.getInstance().registerThreadLocalAccessor(new BranchScopeAccessor());
+            return beans -> ContextRegistry.getInstance()
+                    .registerThreadLocalAccessor(new BranchScopeAccessor())
+                    .registerThreadLocalAccessor(new EnclosingTransactionsAccessor());
         }
     }
 

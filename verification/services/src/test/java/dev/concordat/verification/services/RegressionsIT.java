@@ -83,4 +83,23 @@ class RegressionsIT {
             assertThat(runner.run(new Example(service, plan))).isEmpty();
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(Server.class)
+    void pipelineNestsInTheLocalTransactionThatWaitsForIt(Server server) {
+        Service service =
+                new Service(server, Pool.HIKARI, JdbcProxy.NONE, Access.JDBC_CLIENT, Client.REST_CLIENT, Set.of());
+        Plan plan = new Plan(
+                Set.of(Feature.CONVERSATION),
+                Threading.REACTOR,
+                ValueKind.RECORD,
+                Ending.RETURN,
+                Style.TEMPLATE,
+                Repeat.NONE,
+                Set.of(Option.ENCLOSED),
+                List.of(new Step(Action.INSERT, Route.LOCAL, 0, false), new Step(Action.INSERT, Route.LOCAL, 2, true)));
+        try (Runner runner = new Runner()) {
+            assertThat(runner.run(new Example(service, plan))).isEmpty();
+        }
+    }
 }

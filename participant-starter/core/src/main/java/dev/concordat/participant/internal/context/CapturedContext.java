@@ -85,7 +85,7 @@ public final class CapturedContext {
                 return true;
             }
         }
-        return false;
+        return EnclosingTransactions.include(local);
     }
 
     /** Watches the task's future, to detect a cancellation before the task starts. */

@@ -1,0 +1,29 @@
+package dev.concordat.participant.internal.threads;
+
+import dev.concordat.participant.internal.context.EnclosingTransactions;
+import io.micrometer.context.ThreadLocalAccessor;
+import org.jspecify.annotations.Nullable;
+
+/** Exposes the {@link EnclosingTransactions} to Micrometer's context propagation. */
+public final class EnclosingTransactionsAccessor implements ThreadLocalAccessor<EnclosingTransactions> {
+
+    @Override
+    public Object key() {
+        return "concordat.enclosing-transactions";
+    }
+
+    @Override
+    public @Nullable EnclosingTransactions getValue() {
+        return EnclosingTransactions.capture();
+    }
+
+    @Override
+    public void setValue(EnclosingTransactions value) {
+        value.bind();
+    }
+
+    @Override
+    public void setValue() {
+        EnclosingTransactions.unbind();
+    }
+}
