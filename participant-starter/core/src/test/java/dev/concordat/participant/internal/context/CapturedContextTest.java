@@ -87,7 +87,7 @@ class CapturedContextTest {
         try (BranchScope.Binding bound = scope.bind()) {
             work = new FutureTask<>(GlobalTransactionContext.wrap(() -> null));
         }
-        Future<?> waiting = pool.submit(scope.tasks()::awaitAll);
+        Future<?> waiting = pool.submit(() -> scope.tasks().awaitAll());
         assertThatThrownBy(() -> waiting.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(Exception.class);
 
         work.run();
@@ -324,7 +324,7 @@ class CapturedContextTest {
             ThreadBinding.switchTo(null);
         });
         adopted.await();
-        Future<?> waiting = pool.submit(scope.tasks()::awaitAll);
+        Future<?> waiting = pool.submit(() -> scope.tasks().awaitAll());
         assertThatThrownBy(() -> waiting.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(Exception.class);
 
         gate.countDown();
