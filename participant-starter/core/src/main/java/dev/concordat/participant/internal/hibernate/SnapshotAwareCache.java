@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.hibernate;
 
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.orm.PendingChanges;
-import dev.concordat.participant.internal.support.Proxies;
+import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Set;
 import org.hibernate.cache.internal.EnabledCaching;
@@ -58,19 +58,24 @@ final class SnapshotAwareCache extends EnabledCaching {
                 .anyMatch(pendingTables::contains);
     }
 
+    @SuppressWarnings("ReferenceEquality") // equals on the proxy would recurse.
     private <T> @Nullable T bypassing(Class<T> type, @Nullable T cache) {
         if (cache == null) {
             return null;
         }
-        return Proxies.of(type, (proxy, method, arguments) -> {
-            if (BYPASSED.contains(method.getName())
-                    && (SnapshotGuard.currentRead().isPresent()
-                            || (type == QueryResultsCache.class
-                                    && method.getName().equals("get")
-                                    && hasPendingTable(arguments[1])))) {
-                return method.getReturnType() == boolean.class ? false : null;
-            }
-            return ReflectionUtils.invokeMethod(method, cache, arguments);
-        });
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return proxy == arguments[0];
+                    }
+                    if (BYPASSED.contains(method.getName())
+                            && (SnapshotGuard.currentRead().isPresent()
+                                    || (type == QueryResultsCache.class
+                                            && method.getName().equals("get")
+                                            && hasPendingTable(arguments[1])))) {
+                        return method.getReturnType() == boolean.class ? false : null;
+                    }
+                    return ReflectionUtils.invokeMethod(method, cache, arguments);
+                }));
     }
 }

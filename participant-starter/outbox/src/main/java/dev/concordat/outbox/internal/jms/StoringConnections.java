@@ -2,7 +2,6 @@ package dev.concordat.outbox.internal.jms;
 
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.support.Proxies;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -164,11 +163,14 @@ record StoringConnections(String channel, Outbox outbox) {
         return (Number) Objects.requireNonNull(settings.get(name));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     static <T> T implement(Class<T> type, CallHandler handler) {
-        return Proxies.of(type, (self, method, arguments) -> switch (method.getName()) {
-            case "hashCode" -> System.identityHashCode(self);
-            case "toString" -> "outbox " + type.getSimpleName();
-            default -> handler.call(method.getName(), arguments == null ? new Object[0] : arguments);
-        });
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> self == arguments[0];
+                    case "hashCode" -> System.identityHashCode(self);
+                    case "toString" -> "outbox " + type.getSimpleName();
+                    default -> handler.call(method.getName(), arguments == null ? new Object[0] : arguments);
+                }));
     }
 }

@@ -4,7 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.BrokerTransaction;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.context.OutboxCapture;
-import dev.concordat.participant.internal.support.Proxies;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +23,7 @@ import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.core.ProducerPostProcessor;
 import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
 import org.springframework.kafka.support.KafkaHeaders;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Wraps a factory's producers, so that they store records in the outbox while a global transaction is active. */
@@ -60,30 +61,34 @@ public final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V>, Ou
     }
 
     @Override
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings({"unchecked", "ReferenceEquality"})
     public Producer<K, V> apply(Producer<K, V> producer) {
         SingletonSupplier<RecordEncoder<K, V>> encoder = SingletonSupplier.of(
                 () -> new RecordEncoder<>(producer, factory.getConfigurationProperties(), binding));
         AtomicReference<@Nullable BrokerTransaction> transaction = new AtomicReference<>();
-        return (Producer<K, V>) Proxies.of(Producer.class, (self, method, arguments) -> {
-            if (method.getName().equals("send") && outbox.applies()) {
-                return store(
-                        transaction.get(),
-                        encoder.obtain(),
-                        (ProducerRecord<K, V>) arguments[0],
-                        arguments.length > 1 ? (Callback) arguments[1] : null);
-            }
-            if (method.getName().equals("abortTransaction")) {
-                Optional.ofNullable(transaction.getAndSet(null)).ifPresent(BrokerTransaction::rollback);
-            }
-            Object result = AopUtils.invokeJoinpointUsingReflection(producer, method, arguments);
-            if (method.getName().equals("beginTransaction")) {
-                transaction.set(outbox.beginBrokerTransaction());
-            } else if (method.getName().equals("commitTransaction")) {
-                Optional.ofNullable(transaction.getAndSet(null)).ifPresent(BrokerTransaction::commit);
-            }
-            return result;
-        });
+        return (Producer<K, V>) Proxy.newProxyInstance(
+                Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("send") && outbox.applies()) {
+                        return store(
+                                transaction.get(),
+                                encoder.obtain(),
+                                (ProducerRecord<K, V>) arguments[0],
+                                arguments.length > 1 ? (Callback) arguments[1] : null);
+                    }
+                    if (ReflectionUtils.isEqualsMethod(method)) {
+                        return self == arguments[0];
+                    }
+                    if (method.getName().equals("abortTransaction")) {
+                        Optional.ofNullable(transaction.getAndSet(null)).ifPresent(BrokerTransaction::rollback);
+                    }
+                    Object result = AopUtils.invokeJoinpointUsingReflection(producer, method, arguments);
+                    if (method.getName().equals("beginTransaction")) {
+                        transaction.set(outbox.beginBrokerTransaction());
+                    } else if (method.getName().equals("commitTransaction")) {
+                        Optional.ofNullable(transaction.getAndSet(null)).ifPresent(BrokerTransaction::commit);
+                    }
+                    return result;
+                });
     }
 
     /** Completes the send immediately and without an offset, so that a caller that waits for it does not block. */

@@ -6,7 +6,7 @@ import dev.concordat.outbox.OutboxHeaders;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
 import dev.concordat.participant.internal.support.LibraryMember;
-import dev.concordat.participant.internal.support.Proxies;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -118,23 +118,24 @@ public final class RabbitCapture implements MethodInterceptor {
     }
 
     private Channel storingChannel() {
-        return Proxies.of(Channel.class, (self, method, arguments) -> {
-            switch (method.getName()) {
-                case "basicPublish" ->
-                    store(
-                            (String) arguments[0],
-                            (String) arguments[1],
-                            (Boolean) arguments[2],
-                            (AMQP.BasicProperties) arguments[3],
-                            (byte[]) arguments[4]);
-                case "toString" -> {
-                    return "outbox";
-                }
-                case "txCommit" -> {}
-                default -> throw Outbox.unsupported("Channel." + method.getName());
-            }
-            return null;
-        });
+        return (Channel) Proxy.newProxyInstance(
+                Channel.class.getClassLoader(), new Class<?>[] {Channel.class}, (self, method, arguments) -> {
+                    switch (method.getName()) {
+                        case "basicPublish" ->
+                            store(
+                                    (String) arguments[0],
+                                    (String) arguments[1],
+                                    (Boolean) arguments[2],
+                                    (AMQP.BasicProperties) arguments[3],
+                                    (byte[]) arguments[4]);
+                        case "toString" -> {
+                            return "outbox";
+                        }
+                        case "txCommit" -> {}
+                        default -> throw Outbox.unsupported("Channel." + method.getName());
+                    }
+                    return null;
+                });
     }
 
     private void store(

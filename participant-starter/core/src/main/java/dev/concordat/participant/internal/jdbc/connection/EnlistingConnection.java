@@ -2,7 +2,8 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
-import dev.concordat.participant.internal.support.Proxies;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -183,15 +184,20 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public DatabaseMetaData getMetaData() throws SQLException {
         DatabaseMetaData metadata = super.getMetaData();
-        return Proxies.of(DatabaseMetaData.class, (proxy, method, arguments) -> {
-            if (method.getName().equals("getConnection")) {
-                return this;
-            }
-            if (method.getReturnType() == ResultSet.class) {
-                beforeImplicitBegin();
-            }
-            return Proxies.forward(metadata, method, arguments);
-        });
+        return (DatabaseMetaData) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getConnection")) {
+                        return this;
+                    }
+                    if (method.getReturnType() == ResultSet.class) {
+                        beforeImplicitBegin();
+                    }
+                    try {
+                        return method.invoke(metadata, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                });
     }
 
     @Override

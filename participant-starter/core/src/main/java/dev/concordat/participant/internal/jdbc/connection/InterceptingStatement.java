@@ -1,14 +1,14 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
-import dev.concordat.participant.internal.support.Proxies;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +34,14 @@ final class InterceptingStatement implements InvocationHandler {
     /** Wraps a statement; {@code sql} is the text of a prepared statement, and otherwise null. */
     static <S extends Statement> S wrap(
             Class<S> type, EnlistingConnection connection, S delegate, @Nullable String sql) {
-        return Proxies.of(type, new InterceptingStatement(connection, delegate, sql));
+        return type.cast(Proxy.newProxyInstance(
+                InterceptingStatement.class.getClassLoader(),
+                new Class<?>[] {type},
+                new InterceptingStatement(connection, delegate, sql)));
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A statement equals only itself; equals on the proxy would recurse.
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         return switch (method.getName()) {
@@ -56,6 +60,7 @@ final class InterceptingStatement implements InvocationHandler {
             case "getConnection" -> connection;
             case "unwrap" -> implementsRequestedType(proxy, arguments) ? proxy : forward(method, arguments);
             case "isWrapperFor" -> implementsRequestedType(proxy, arguments) ? true : forward(method, arguments);
+            case "equals" -> arguments != null && proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);
             case "getResultSet", "getGeneratedKeys" -> wrapIfUpdatable(forward(method, arguments));
             default -> forward(method, arguments);
@@ -97,10 +102,18 @@ final class InterceptingStatement implements InvocationHandler {
             return !hasRows && delegate.getUpdateCount() > 0;
         }
         if (result instanceof int[] counts) {
-            return Arrays.stream(counts).anyMatch(count -> count > 0 || count == Statement.SUCCESS_NO_INFO);
+            for (int count : counts) {
+                if (count > 0 || count == Statement.SUCCESS_NO_INFO) {
+                    return true;
+                }
+            }
         }
         if (result instanceof long[] counts) {
-            return Arrays.stream(counts).anyMatch(count -> count > 0 || count == Statement.SUCCESS_NO_INFO);
+            for (long count : counts) {
+                if (count > 0 || count == Statement.SUCCESS_NO_INFO) {
+                    return true;
+                }
+            }
         }
         return false;
     }
@@ -110,26 +123,38 @@ final class InterceptingStatement implements InvocationHandler {
         if (!(result instanceof ResultSet rows) || delegate.getResultSetConcurrency() != ResultSet.CONCUR_UPDATABLE) {
             return result;
         }
-        return Proxies.of(ResultSet.class, (proxy, method, arguments) -> {
-            boolean writes = method.getName().endsWith("Row")
-                    && !method.getName().startsWith("get")
-                    && !method.getName().startsWith("moveTo");
-            if (!writes) {
-                return Proxies.forward(rows, method, arguments);
-            }
-            interceptor.beforeOperation(null);
-            DriverView.State previousState = interceptor.beforeStatement(delegate);
-            try {
-                return Proxies.forward(rows, method, arguments);
-            } catch (SQLException e) {
-                throw interceptor.onFailure(e, previousState);
-            } finally {
-                interceptor.afterStatement();
-            }
-        });
+        return Proxy.newProxyInstance(
+                InterceptingStatement.class.getClassLoader(),
+                new Class<?>[] {ResultSet.class},
+                (proxy, method, arguments) -> {
+                    boolean writes = method.getName().endsWith("Row")
+                            && !method.getName().startsWith("get")
+                            && !method.getName().startsWith("moveTo");
+                    if (!writes) {
+                        return call(rows, method, arguments);
+                    }
+                    interceptor.beforeOperation(null);
+                    DriverView.State previousState = interceptor.beforeStatement(delegate);
+                    try {
+                        return call(rows, method, arguments);
+                    } catch (SQLException e) {
+                        throw interceptor.onFailure(e, previousState);
+                    } finally {
+                        interceptor.afterStatement();
+                    }
+                });
     }
 
     private @Nullable Object forward(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
-        return Proxies.forward(delegate, method, arguments);
+        return call(delegate, method, arguments);
+    }
+
+    static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
     }
 }

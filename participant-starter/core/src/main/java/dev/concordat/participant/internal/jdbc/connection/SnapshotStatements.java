@@ -6,8 +6,8 @@ import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import dev.concordat.participant.internal.support.Proxies;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -24,19 +24,24 @@ record SnapshotStatements(
         SnapshotLookup lookup) {
 
     /** Wraps a statement of the session, so that it appears to belong to {@code owner}. */
+    @SuppressWarnings("ReferenceEquality") // equals on the proxy would recurse.
     <S extends Statement> S wrap(Class<S> type, Connection owner, S statement, @Nullable String sql) {
-        return Proxies.of(type, (proxy, method, arguments) -> switch (method.getName()) {
-            case "getConnection" -> owner;
-            // A streaming result would block the session for all other statements.
-            case "setFetchSize" -> null;
-            case "execute",
-                    "executeQuery",
-                    "executeUpdate",
-                    "executeLargeUpdate",
-                    "executeBatch",
-                    "executeLargeBatch" -> execute(statement, method, arguments, sql);
-            default -> Proxies.forward(statement, method, arguments);
-        });
+        return type.cast(Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getConnection" -> owner;
+                    case "equals" -> proxy == arguments[0];
+                    // A streaming result would block the session for all other statements.
+                    case "setFetchSize" -> null;
+                    case "execute",
+                            "executeQuery",
+                            "executeUpdate",
+                            "executeLargeUpdate",
+                            "executeBatch",
+                            "executeLargeBatch" -> execute(statement, method, arguments, sql);
+                    default -> InterceptingStatement.call(statement, method, arguments);
+                }));
     }
 
     private @Nullable Object execute(

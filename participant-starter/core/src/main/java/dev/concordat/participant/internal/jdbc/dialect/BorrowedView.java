@@ -1,8 +1,9 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
-import dev.concordat.participant.internal.support.Proxies;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +13,14 @@ import org.springframework.jdbc.datasource.ConnectionProxy;
 record BorrowedView(BorrowedConnection borrowed) implements InvocationHandler {
 
     static Connection of(BorrowedConnection borrowed) {
-        return Proxies.of(ConnectionProxy.class, new BorrowedView(borrowed));
+        return (Connection) Proxy.newProxyInstance(
+                ConnectionProxy.class.getClassLoader(),
+                new Class<?>[] {ConnectionProxy.class},
+                new BorrowedView(borrowed));
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         switch (method.getName()) {
             case "setAutoCommit" -> borrowed.setAutoCommit((Boolean) arguments[0]);
@@ -26,8 +31,15 @@ record BorrowedView(BorrowedConnection borrowed) implements InvocationHandler {
             case "getTargetConnection" -> {
                 return borrowed.connection();
             }
+            case "equals" -> {
+                return proxy == arguments[0];
+            }
             default -> {
-                return Proxies.forward(borrowed.connection(), method, arguments);
+                try {
+                    return method.invoke(borrowed.connection(), arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getTargetException();
+                }
             }
         }
         return null;

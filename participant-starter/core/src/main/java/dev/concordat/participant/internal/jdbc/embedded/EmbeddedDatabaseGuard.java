@@ -4,9 +4,13 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
-import dev.concordat.participant.internal.support.Proxies;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
 /**
@@ -22,11 +26,11 @@ final class EmbeddedDatabaseGuard {
     }
 
     Connection wrap(Connection connection) {
-        return Proxies.of(ConnectionProxy.class, (self, method, arguments) -> {
+        return (Connection) proxy(new Class<?>[] {ConnectionProxy.class}, (self, method, arguments) -> {
             if (method.getName().equals("getTargetConnection")) {
                 return connection;
             }
-            Object result = Proxies.forward(connection, method, arguments);
+            Object result = call(self, connection, method, arguments);
             return result instanceof Statement statement
                     ? wrap((Connection) self, statement, method.getReturnType())
                     : result;
@@ -35,15 +39,33 @@ final class EmbeddedDatabaseGuard {
 
     /** Rejects a statement's execution rather than its creation, which may precede the transaction. */
     private Object wrap(Connection owner, Statement statement, Class<?> type) {
-        return Proxies.of(type, (self, method, arguments) -> {
+        return proxy(new Class<?>[] {type}, (self, method, arguments) -> {
             if (method.getName().equals("getConnection")) {
                 return owner;
             }
             if (method.getName().startsWith("execute") || method.getName().equals("addBatch")) {
                 check(method.getName().equals("executeQuery"));
             }
-            return Proxies.forward(statement, method, arguments);
+            return call(self, statement, method, arguments);
         });
+    }
+
+    private static Object proxy(Class<?>[] types, InvocationHandler handler) {
+        return Proxy.newProxyInstance(EmbeddedDatabaseGuard.class.getClassLoader(), types, handler);
+    }
+
+    /** Invokes the target's method, except that a proxy equals only itself. */
+    @SuppressWarnings("ReferenceEquality")
+    private static @Nullable Object call(Object self, Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        if (method.getName().equals("equals") && arguments != null && arguments.length == 1) {
+            return self == arguments[0];
+        }
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
     }
 
     /** Also marks the transaction rollback-only, because the application may swallow the exception. */

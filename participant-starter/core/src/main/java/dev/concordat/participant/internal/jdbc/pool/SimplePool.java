@@ -1,9 +1,10 @@
 package dev.concordat.participant.internal.jdbc.pool;
 
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
-import dev.concordat.participant.internal.support.Proxies;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -41,7 +42,8 @@ final class SimplePool extends AbstractDataSource implements DedicatedPool {
         acquirePermit();
         try {
             int current = generation;
-            return Proxies.of(Connection.class, new Loan(take(), current));
+            return (Connection) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Connection.class}, new Loan(take(), current));
         } catch (SQLException e) {
             permits.release();
             throw new NoConnectionException(e);
@@ -118,8 +120,10 @@ final class SimplePool extends AbstractDataSource implements DedicatedPool {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // equals on the proxy would recurse.
         public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             return switch (method.getName()) {
+                case "equals" -> proxy == arguments[0];
                 case "isClosed" -> returned.get() || connection.isClosed();
                 case "close" -> {
                     giveBack();
@@ -133,7 +137,11 @@ final class SimplePool extends AbstractDataSource implements DedicatedPool {
             if (returned.get() && method.getDeclaringClass() != Object.class) {
                 throw new SQLException("The connection is closed", "08003");
             }
-            return Proxies.forward(connection, method, arguments);
+            try {
+                return method.invoke(connection, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
         }
 
         private void giveBack() {
