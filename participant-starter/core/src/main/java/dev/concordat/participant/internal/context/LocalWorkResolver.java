@@ -64,7 +64,7 @@ public final class LocalWorkResolver {
         BranchScope scope = ThreadBinding.currentScope();
         if (scope == null
                 || !scope.policy().strict()
-                || !scope.branches().local().hasMissingWork()) {
+                || !scope.branches().local().awaitsRetry()) {
             return true;
         }
         return StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
