@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.context;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.transaction.TransactionManager;
@@ -17,15 +18,18 @@ import org.springframework.util.ClassUtils;
  */
 public final class IndependentPackages {
 
-    private static final List<String> LIBRARIES = List.of(
-            "org.springframework.session.jdbc",
-            "org.springframework.integration.jdbc.lock",
-            "org.springframework.batch.core.repository",
-            "org.springframework.cloud.task.repository",
+    /** The package or class of each library, with a class that shows whether the library is present. */
+    private static final Map<String, String> LIBRARIES = Map.of(
+            "org.springframework.session.jdbc", "org.springframework.session.Session",
+            "org.springframework.integration.jdbc.lock", "org.springframework.integration.jdbc.lock.LockRepository",
+            "org.springframework.batch.core.repository", "org.springframework.batch.core.repository.JobRepository",
+            "org.springframework.cloud.task.repository", "org.springframework.cloud.task.repository.TaskRepository",
             "org.springframework.security.oauth2.client.JdbcOAuth2AuthorizedClientService",
+                    "org.springframework.security.oauth2.client.JdbcOAuth2AuthorizedClientService",
             "org.springframework.security.web.authentication.rememberme.JdbcTokenRepositoryImpl",
-            "net.javacrumbs.shedlock.provider",
-            "io.github.bucket4j.postgresql");
+                    "org.springframework.security.web.authentication.rememberme.JdbcTokenRepositoryImpl",
+            "net.javacrumbs.shedlock.provider", "net.javacrumbs.shedlock.core.LockProvider",
+            "io.github.bucket4j.postgresql", "io.github.bucket4j.Bucket");
 
     /** Never joins a transaction, so a connection is its own even if a lazy proxy fetches it only for the first statement. */
     private static final String SHEDLOCK = "net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateStorageAccessor";
@@ -72,17 +76,19 @@ public final class IndependentPackages {
      * @param additional packages, with their subpackages, or classes
      */
     public IndependentPackages(Collection<String> additional) {
-        this.packages = Stream.concat(LIBRARIES.stream().filter(IndependentPackages::isPresent), additional.stream())
+        this.packages = Stream.concat(
+                        LIBRARIES.entrySet().stream()
+                                .filter(library -> isPresent(library.getValue()))
+                                .map(Map.Entry::getKey),
+                        additional.stream())
                 .toList();
     }
 
-    /** Looks for the package or class, so that an application without any of the libraries needs no stack walks. */
-    private static boolean isPresent(String library) {
-        String path = ClassUtils.convertClassNameToResourcePath(library);
+    /** Looks for the class without loading it, so that an application without any of the libraries needs no stack walks. */
+    private static boolean isPresent(String type) {
+        String path = ClassUtils.convertClassNameToResourcePath(type);
         return Stream.of(IndependentPackages.class.getClassLoader(), ClassUtils.getDefaultClassLoader())
-                .anyMatch(loader -> loader == null
-                        || loader.getResource(path + "/") != null
-                        || loader.getResource(path + ".class") != null);
+                .anyMatch(loader -> loader == null || loader.getResource(path + ".class") != null);
     }
 
     /**
