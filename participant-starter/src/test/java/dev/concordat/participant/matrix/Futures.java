@@ -5,6 +5,7 @@ import dev.concordat.participant.Propagation;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import reactor.core.publisher.Mono;
 
 /** Methods with asynchronous results, and one for each propagation. */
@@ -18,11 +19,6 @@ public class Futures {
     @GlobalTransactional(timeout = "300ms")
     public CompletableFuture<String> hurriedFuture(Supplier<CompletableFuture<String>> work) {
         return work.get();
-    }
-
-    @GlobalTransactional
-    public Mono<String> mono(Runnable work) {
-        return Mono.fromRunnable(work);
     }
 
     @GlobalTransactional
@@ -58,5 +54,15 @@ public class Futures {
     @GlobalTransactional(propagation = Propagation.NEVER)
     public void never(Runnable work) {
         work.run();
+    }
+
+    /** Strict mode would not start with this method. */
+    @ConditionalOnProperty(name = "concordat.strict", havingValue = "false", matchIfMissing = true)
+    public static class Lazy {
+
+        @GlobalTransactional
+        public Mono<String> mono(Runnable work) {
+            return Mono.fromRunnable(work);
+        }
     }
 }

@@ -561,7 +561,7 @@ class ThreadsIT {
 
     @Test
     void resultsWhoseWorkIsDoneAfterTheDecisionAreRefused() {
-        assertThatThrownBy(() -> futures.mono(() -> ledger.write("a")))
+        assertThatThrownBy(() -> matrix.bean(Futures.Lazy.class).mono(() -> ledger.write("a")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("returns a Mono")
                 .hasMessageContaining("CompletableFuture");
