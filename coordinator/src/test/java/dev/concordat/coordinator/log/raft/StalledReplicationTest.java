@@ -97,12 +97,29 @@ class StalledReplicationTest {
 
     @Test
     void followerThatCannotReachItsLeaderIsNotReadyUntilItReconnects() {
-        others(follower).forEach(node -> link(follower, node).freezeOpenConnections());
-
-        await(() -> !isConfirmed(follower));
+        // On a busy machine, an election can give the follower a new connection before it notices the frozen one.
+        for (int attempts = 1; !noticesFreezeWithinItsTerm(); attempts++) {
+            assertThat(attempts).isLessThan(10);
+        }
 
         await(() -> isConfirmed(follower));
         assertThat(cluster.log(follower).read()).succeedsWithin(TIMEOUT);
+    }
+
+    private boolean noticesFreezeWithinItsTerm() {
+        leader = cluster.leader();
+        follower = others(leader).getFirst();
+        long term = status(leader).term();
+        await(() -> isConfirmed(follower));
+        AtomicBoolean noticed = new AtomicBoolean();
+        await(() -> {
+            noticed.set(!isConfirmed(follower));
+            if (!noticed.get()) {
+                others(follower).forEach(node -> link(follower, node).freezeOpenConnections());
+            }
+            return noticed.get() || status(follower).term() != term;
+        });
+        return noticed.get();
     }
 
     @Test
