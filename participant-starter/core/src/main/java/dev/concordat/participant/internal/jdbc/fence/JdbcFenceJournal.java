@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -18,19 +19,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /** Stores the fence in the application's own database, using the connections of phase two. Thread-safe. */
 public final class JdbcFenceJournal implements FenceJournal {
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final DialectPart<FenceStore> fence;
     private final Gid.Owner owner;
     private final Duration lockTimeout;
 
     /** The connections of {@code phaseTwo} must never be bound to a branch. */
     public JdbcFenceJournal(DataSource phaseTwo, Gid.Owner owner, Duration lockTimeout) {
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
         this.fence = new DialectPart<>(phaseTwo, Dialect::fence);
         this.owner = owner;
         this.lockTimeout = lockTimeout;

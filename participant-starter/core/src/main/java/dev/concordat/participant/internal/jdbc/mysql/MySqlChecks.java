@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -37,7 +38,7 @@ final class MySqlChecks implements DatabaseChecks {
     /** Uses the given connection only, because the pool may have no second one. */
     @Override
     public void requireSupported(DatabaseMetaData product) throws SQLException {
-        JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(product.getConnection(), true));
+        JdbcOperations jdbc = new JdbcTemplate(new SingleConnectionDataSource(product.getConnection(), true));
         try {
             List<Diagnosis> findings = new ArrayList<>(variables(jdbc).findings());
             if (findings.isEmpty()) {
@@ -56,7 +57,7 @@ final class MySqlChecks implements DatabaseChecks {
         }
     }
 
-    private static ServerVariables variables(JdbcTemplate jdbc) {
+    private static ServerVariables variables(JdbcOperations jdbc) {
         Map<String, String> values = new HashMap<>();
         jdbc.query(ServerVariables.QUERY, row -> {
             values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
@@ -64,7 +65,7 @@ final class MySqlChecks implements DatabaseChecks {
         return new ServerVariables(values);
     }
 
-    private static Optional<Diagnosis> missingPrivilege(JdbcTemplate jdbc) {
+    private static Optional<Diagnosis> missingPrivilege(JdbcOperations jdbc) {
         try {
             jdbc.query("xa recover", row -> {});
             return Optional.empty();
@@ -78,7 +79,7 @@ final class MySqlChecks implements DatabaseChecks {
         }
     }
 
-    private static String user(JdbcTemplate jdbc) {
+    private static String user(JdbcOperations jdbc) {
         return String.valueOf(jdbc.queryForObject("select current_user()", String.class));
     }
 

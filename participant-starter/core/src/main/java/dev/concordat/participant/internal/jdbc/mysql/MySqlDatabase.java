@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
@@ -28,21 +29,21 @@ final class MySqlDatabase {
 
     private final Sessions sessions = new Sessions();
     private final DataSource dataSource;
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final AtomicReference<@Nullable SchemaInfo> schemaInfo = new AtomicReference<>();
 
     private record SchemaInfo(String schema, boolean mariaDb, FenceTable fence) {}
 
     MySqlDatabase(DataSource dataSource) {
         this.dataSource = dataSource;
-        this.jdbc = new JdbcTemplate(dataSource);
+        this.jdbc = IndependentJdbc.of(dataSource);
     }
 
     DataSource dataSource() {
         return dataSource;
     }
 
-    JdbcTemplate jdbc() {
+    JdbcOperations jdbc() {
         return jdbc;
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -10,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /** Lists a participant's prepared branches in one database, under any role, with the tables that they lock. */
 final class BlockingBranches {
@@ -32,11 +33,11 @@ final class BlockingBranches {
             limit 256
             """;
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final Gid.Owner owner;
 
     BlockingBranches(DataSource dataSource, Gid.Owner owner) {
-        this.jdbc = new JdbcTemplate(dataSource);
+        this.jdbc = IndependentJdbc.of(dataSource);
         this.owner = owner;
     }
 

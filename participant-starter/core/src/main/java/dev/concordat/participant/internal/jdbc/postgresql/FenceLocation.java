@@ -1,10 +1,11 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /** Finds the fence table once, by the search path of phase two's connections. Thread-safe. */
 final class FenceLocation implements Supplier<FenceTable> {
@@ -13,12 +14,12 @@ final class FenceLocation implements Supplier<FenceTable> {
             + " join pg_catalog.pg_namespace n on n.oid = c.relnamespace"
             + " where c.oid = pg_catalog.to_regclass('" + FenceTable.NAME + "')";
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final CachedLookup<FenceTable> cache = new CachedLookup<>(this::find);
 
     /** The connections of {@code phaseTwo} must never be bound to a branch. */
     FenceLocation(DataSource phaseTwo) {
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /** Inspects the locks of other sessions, using the connections of phase two. Thread-safe. */
 final class LockInspector {
@@ -89,10 +90,10 @@ final class LockInspector {
              group by p.gid order by p.gid limit 1
             """;
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
 
     LockInspector(DataSource phaseTwo) {
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
     /**

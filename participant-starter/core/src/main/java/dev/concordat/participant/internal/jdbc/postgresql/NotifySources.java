@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /**
  * Finds the database's functions and views that may send a notification, directly or through the objects that they use.
@@ -66,7 +67,7 @@ final class NotifySources {
              where n.nspname not in ('pg_catalog', 'information_schema')
             """;
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final LongSupplier nanoClock;
     private final Executor background;
     private final CachedLookup<CachedNames> firstRead = new CachedLookup<>(this::read);
@@ -91,7 +92,7 @@ final class NotifySources {
     NotifySources(DataSource phaseTwo, LongSupplier nanoClock, Executor background) {
         this.background = background;
         this.nanoClock = nanoClock;
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
     boolean areMentionedIn(String sql) {

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
@@ -16,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The branches of one PostgreSQL database. A gid is the name of the prepared transaction as it is. */
 final class PostgresBranchStore implements BranchStore {
@@ -131,7 +131,7 @@ final class PostgresBranchStore implements BranchStore {
 
     @Override
     public List<String> holders(Gid.Owner owner, TransactionId transaction) {
-        return PostgresConversation.holders(new JdbcTemplate(phaseTwo), transaction);
+        return PostgresConversation.holders(IndependentJdbc.of(phaseTwo), transaction);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.DatabaseMetaData;
@@ -12,7 +13,6 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Checks the version of a PostgreSQL server, its slots for prepared transactions, and the fence table. */
 final class PostgresChecks implements DatabaseChecks {
@@ -83,7 +83,7 @@ final class PostgresChecks implements DatabaseChecks {
 
     @Override
     public DatabaseStatus check(Gid.Owner owner) {
-        return new JdbcTemplate(dataSource)
+        return IndependentJdbc.of(dataSource)
                 .query(
                         STATUS_QUERY,
                         (row, number) -> new DatabaseStatus(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /** Conversations in PostgreSQL. A held session shows its transaction and instance in its {@code application_name}. */
 final class PostgresConversation implements ConversationSql {
@@ -17,7 +17,7 @@ final class PostgresConversation implements ConversationSql {
         return "held " + transaction.value() + " ";
     }
 
-    static List<String> holders(JdbcTemplate jdbc, TransactionId transaction) {
+    static List<String> holders(JdbcOperations jdbc, TransactionId transaction) {
         String prefix = prefix(transaction);
         return jdbc
                 .queryForList(

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The fence table in PostgreSQL. */
@@ -20,13 +22,13 @@ final class PostgresFence implements FenceStore {
 
     private static final int PURGE_TIMEOUT_SECONDS = 10;
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final JdbcTemplate purge;
     private final FenceLocation fence;
     private final PostgresFenceSchema schema;
 
     PostgresFence(DataSource phaseTwo) {
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
         this.purge = new JdbcTemplate(phaseTwo);
         this.fence = new FenceLocation(phaseTwo);
         this.schema = new PostgresFenceSchema(phaseTwo);

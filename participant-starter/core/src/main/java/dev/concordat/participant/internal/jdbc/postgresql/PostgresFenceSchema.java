@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Creates the fence table if it is missing, and leaves an existing table unchanged, however it was created. Several
@@ -103,7 +103,7 @@ final class PostgresFenceSchema {
      */
     void warnOfPublications() {
         try {
-            new JdbcTemplate(dataSource).query(PUBLICATIONS, row -> {
+            IndependentJdbc.of(dataSource).query(PUBLICATIONS, row -> {
                 LOG.warn(
                         "A publication includes the table concordat_fence. A subscriber without that table stops"
                                 + " replicating at the first global transaction, and its slot retains WAL. Create the"

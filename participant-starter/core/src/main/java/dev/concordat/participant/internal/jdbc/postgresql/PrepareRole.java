@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,7 +11,7 @@ import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /**
  * Determines the role under which branches are prepared. A prepared transaction belongs to the role that is current at
@@ -28,7 +29,7 @@ final class PrepareRole {
     private static final int MAX_LOGINS = 1_000;
     private static final Duration CACHE_TTL = Duration.ofMinutes(10);
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final LongSupplier nanoClock;
     private final CachedLookup<RoleCache> cache = new CachedLookup<>(this::load);
 
@@ -58,7 +59,7 @@ final class PrepareRole {
 
     /** {@code nanoClock} is a monotonic clock, used to recheck grants periodically. */
     PrepareRole(DataSource phaseTwo, LongSupplier nanoClock) {
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
         this.nanoClock = nanoClock;
     }
 

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.PreparedTransaction;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,7 +18,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.StatementCallback;
 
 /**
@@ -39,13 +40,13 @@ final class PreparedTransactions {
             + " join pg_catalog.pg_roles me on me.rolname = current_user"
             + " where p.database = current_database() and starts_with(p.gid, ?) order by p.prepared";
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final ExpiringCache<String, Boolean> warned;
 
     /** {@code nanoClock} is a monotonic clock, used to repeat the warning about an unfinishable branch after a day. */
     PreparedTransactions(DataSource phaseTwo, LongSupplier nanoClock) {
         this.warned = new ExpiringCache<>(MAX_WARNED, WARNING_INTERVAL, nanoClock);
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
     private static PreparedTransaction mapRow(ResultSet row) throws SQLException {

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -12,7 +13,7 @@ import java.sql.Statement;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.ConnectionCallback;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /**
  * Waits until the synchronous standbys have everything that is visible on the primary. PostgreSQL lists a prepared
@@ -25,11 +26,11 @@ final class ReplicationBarrier {
     private static final String WARNING_CLASS = "01";
     private static final String STANDBYS = "select pg_catalog.current_setting('synchronous_standby_names')";
 
-    private final JdbcTemplate jdbc;
+    private final JdbcOperations jdbc;
     private final FenceLocation fence;
 
     ReplicationBarrier(DataSource phaseTwo, FenceLocation fence) {
-        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.jdbc = IndependentJdbc.of(phaseTwo);
         this.fence = fence;
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.List;
 import java.util.Optional;
@@ -7,7 +8,6 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Startup check: warns if a failover could lose a prepared or committed branch. It does not fail the start, because a standby
@@ -46,14 +46,14 @@ final class ReplicationCheck {
     }
 
     private static Optional<Diagnosis> check(DataSource dataSource) {
-        return new JdbcTemplate(dataSource)
-                        .query(
-                                SETTINGS,
-                                (row, number) -> diagnose(
-                                        row.getString("names"), row.getString("level"), row.getBoolean("standbys")))
-                        .stream()
-                        .flatMap(Optional::stream)
-                        .findFirst();
+        return IndependentJdbc.of(dataSource)
+                .query(
+                        SETTINGS,
+                        (row, number) ->
+                                diagnose(row.getString("names"), row.getString("level"), row.getBoolean("standbys")))
+                .stream()
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     static Optional<Diagnosis> diagnose(String standbyNames, String level, boolean hasStandbys) {

@@ -14,6 +14,8 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests reading and writing the rows of the fence table. */
 class JdbcFenceJournalTest {
@@ -81,5 +83,22 @@ class JdbcFenceJournalTest {
 
         assertThatThrownBy(() -> journal.writeTombstone(KEY)).isInstanceOf(DataAccessException.class);
         assertThat(database.sent()).endsWith("rollback");
+    }
+
+    @Test
+    void keepsNoPhaseTwoConnectionForTheCallersTransaction() {
+        TransactionSynchronization callback = new TransactionSynchronization() {};
+        TransactionSynchronizationManager.initSynchronization();
+        try {
+            TransactionSynchronizationManager.registerSynchronization(callback);
+
+            assertThat(journal.find(KEY)).isEmpty();
+            assertThat(journal.writeTombstone(KEY)).isTrue();
+
+            assertThat(TransactionSynchronizationManager.hasResource(database)).isFalse();
+            assertThat(TransactionSynchronizationManager.getSynchronizations()).containsExactly(callback);
+        } finally {
+            TransactionSynchronizationManager.clearSynchronization();
+        }
     }
 }

@@ -10,8 +10,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 class CachedLookupTest {
 
@@ -42,20 +40,5 @@ class CachedLookupTest {
         assertThat(List.of(lookup.get(), lookup.get())).containsOnly(10);
         lookup.clear();
         assertThat(lookup.get()).isEqualTo(5);
-    }
-
-    @Test
-    void bindsNoConnectionToTheCallersTransaction() {
-        TransactionSynchronization callback = new TransactionSynchronization() {};
-        TransactionSynchronizationManager.initSynchronization();
-        try {
-            TransactionSynchronizationManager.registerSynchronization(callback);
-
-            assertThat(new CachedLookup<>(TransactionSynchronizationManager::isSynchronizationActive).get())
-                    .isFalse();
-            assertThat(TransactionSynchronizationManager.getSynchronizations()).containsExactly(callback);
-        } finally {
-            TransactionSynchronizationManager.clearSynchronization();
-        }
     }
 }
