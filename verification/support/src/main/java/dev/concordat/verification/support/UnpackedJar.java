@@ -160,6 +160,7 @@ public record UnpackedJar(Path jar, List<String> options) {
         try {
             List<String> commandLine = new ArrayList<>(List.of("-Dspring.context.exit=onRefresh"));
             commandLine.addAll(forTraining(STARTUP_CACHE).arguments());
+            commandLine.add("--server.port=" + Ports.free());
             commandLine.add("--concordat.raft.address=127.0.0.1:" + Ports.free());
             run(directory, commandLine);
             publishCache(STARTUP_CACHE);
