@@ -5,6 +5,7 @@ import dev.concordat.coordinator.log.wire.CommandRecord;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import java.util.List;
+import java.util.Optional;
 
 /** Encodes commands for a log entry. The inverse of {@link CommandDecoder}. */
 final class CommandEncoder {
@@ -50,12 +51,8 @@ final class CommandEncoder {
                 .setTransaction(from.id().value())
                 .setTimeout(ValueCodec.encode(from.timeout()))
                 .setSaga(from.saga());
-        if (from.name() != null) {
-            builder.setName(from.name());
-        }
-        if (from.owner() != null) {
-            builder.setOwner(from.owner());
-        }
+        Optional.ofNullable(from.name()).ifPresent(builder::setName);
+        Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();
     }
 
@@ -63,9 +60,7 @@ final class CommandEncoder {
         CommandRecord.Enlist.Builder builder = CommandRecord.Enlist.newBuilder()
                 .setTransaction(from.id().value())
                 .setBranch(ValueCodec.encode(from.branch()));
-        if (from.owner() != null) {
-            builder.setOwner(from.owner());
-        }
+        Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();
     }
 
@@ -73,15 +68,9 @@ final class CommandEncoder {
         CommandRecord.DecideCommit.Builder builder = CommandRecord.DecideCommit.newBuilder()
                 .setTransaction(from.id().value())
                 .addAllBranches(encode(from.branches()));
-        if (from.owner() != null) {
-            builder.setOwner(from.owner());
-        }
-        if (from.operator() != null) {
-            builder.setOperator(from.operator());
-        }
-        if (from.trace() != null) {
-            builder.setTrace(from.trace().toString());
-        }
+        Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
+        Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
+        Optional.ofNullable(from.trace()).map(Object::toString).ifPresent(builder::setTrace);
         return builder.build();
     }
 
@@ -90,18 +79,10 @@ final class CommandEncoder {
                 .setTransaction(from.id().value())
                 .setReason(ValueCodec.encode(from.reason()))
                 .addAllBranches(encode(from.branches()));
-        if (from.text() != null) {
-            builder.setText(from.text());
-        }
-        if (from.owner() != null) {
-            builder.setOwner(from.owner());
-        }
-        if (from.operator() != null) {
-            builder.setOperator(from.operator());
-        }
-        if (from.trace() != null) {
-            builder.setTrace(from.trace().toString());
-        }
+        Optional.ofNullable(from.text()).ifPresent(builder::setText);
+        Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
+        Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
+        Optional.ofNullable(from.trace()).map(Object::toString).ifPresent(builder::setTrace);
         return builder.build();
     }
 
@@ -129,9 +110,7 @@ final class CommandEncoder {
         CommandRecord.ReportHazard.Builder builder = CommandRecord.ReportHazard.newBuilder()
                 .setTransaction(from.id().value())
                 .setBranch(from.branch().value());
-        if (from.detail() != null) {
-            builder.setDetail(from.detail());
-        }
+        Optional.ofNullable(from.detail()).ifPresent(builder::setDetail);
         return builder.build();
     }
 
@@ -147,9 +126,7 @@ final class CommandEncoder {
     private static CommandRecord.Retry encode(Command.Retry from) {
         CommandRecord.Retry.Builder builder =
                 CommandRecord.Retry.newBuilder().setTransaction(from.id().value());
-        if (from.operator() != null) {
-            builder.setOperator(from.operator());
-        }
+        Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
         return builder.build();
     }
 
@@ -157,12 +134,8 @@ final class CommandEncoder {
         CommandRecord.RecordAction.Builder builder = CommandRecord.RecordAction.newBuilder()
                 .setOperator(from.operator())
                 .setAction(from.action());
-        if (from.subject() != null) {
-            builder.setSubject(from.subject());
-        }
-        if (from.reason() != null) {
-            builder.setReason(from.reason());
-        }
+        Optional.ofNullable(from.subject()).ifPresent(builder::setSubject);
+        Optional.ofNullable(from.reason()).ifPresent(builder::setReason);
         return builder.build();
     }
 
@@ -181,9 +154,7 @@ final class CommandEncoder {
                 .setUrl(from.url())
                 .setTtl(ValueCodec.encode(from.ttl()))
                 .addAllDatabases(ValueCodec.encodeDatabases(from.databases()));
-        if (from.channel() != null) {
-            builder.setChannel(from.channel());
-        }
+        Optional.ofNullable(from.channel()).ifPresent(builder::setChannel);
         return builder.build();
     }
 
@@ -197,9 +168,7 @@ final class CommandEncoder {
     private static CommandRecord.ReportReach encode(Command.ReportReach from) {
         CommandRecord.ReportReach.Builder builder = CommandRecord.ReportReach.newBuilder()
                 .setParticipant(from.participant().value());
-        if (from.outage() != null) {
-            builder.setOutage(from.outage());
-        }
+        Optional.ofNullable(from.outage()).ifPresent(builder::setOutage);
         return builder.build();
     }
 

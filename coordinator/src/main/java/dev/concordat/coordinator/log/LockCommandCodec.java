@@ -6,6 +6,7 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
+import java.util.Optional;
 
 /** Encodes and decodes the commands about locks. */
 final class LockCommandCodec {
@@ -44,9 +45,7 @@ final class LockCommandCodec {
                 .setName(from.name().value())
                 .setToken(from.token())
                 .setPrincipal(from.principal());
-        if (from.operator() != null) {
-            builder.setOperator(from.operator());
-        }
+        Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
         return builder.build();
     }
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the lock table to the records of a snapshot, and collects those records into a table again. */
@@ -65,9 +66,7 @@ final class LockTableCodec {
                 .setHolder(encode(from.holder()))
                 .setToken(from.token())
                 .setAcquiredAtMillis(from.acquiredAt().millis());
-        if (from.expiresAt() != null) {
-            to.setExpiresAtMillis(from.expiresAt().millis());
-        }
+        Optional.ofNullable(from.expiresAt()).map(LogTime::millis).ifPresent(to::setExpiresAtMillis);
         return to.build();
     }
 
@@ -79,9 +78,7 @@ final class LockTableCodec {
                 .addAllNames(ValueCodec.mapAll(from.names(), LockName::value))
                 .setSinceMillis(from.since().millis())
                 .setUntilMillis(from.until().millis());
-        if (from.ttl() != null) {
-            to.setTtl(ValueCodec.encode(from.ttl()));
-        }
+        Optional.ofNullable(from.ttl()).map(ValueCodec::encode).ifPresent(to::setTtl);
         return to.build();
     }
 

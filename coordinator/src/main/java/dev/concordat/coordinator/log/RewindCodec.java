@@ -5,6 +5,7 @@ import dev.concordat.coordinator.log.wire.CommandRecord;
 import dev.concordat.coordinator.transaction.ClosedPeriod;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
+import java.util.Optional;
 
 /** Encodes and decodes the rewind of log time, and the periods that it closes. */
 final class RewindCodec {
@@ -17,9 +18,7 @@ final class RewindCodec {
                 .setWrongFor(ValueCodec.encode(from.wrongFor()))
                 .setMargin(ValueCodec.encode(from.margin()))
                 .setOperator(from.operator());
-        if (from.reason() != null) {
-            builder.setReason(from.reason());
-        }
+        Optional.ofNullable(from.reason()).ifPresent(builder::setReason);
         return builder.build();
     }
 

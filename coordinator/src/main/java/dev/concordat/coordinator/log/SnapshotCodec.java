@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -214,9 +215,7 @@ public final class SnapshotCodec {
                 .setUrl(instance.url())
                 .setExpiresAtMillis(instance.expiresAt().millis())
                 .addAllDatabases(ValueCodec.encodeDatabases(instance.databases()));
-        if (instance.channel() != null) {
-            to.setChannel(instance.channel());
-        }
+        Optional.ofNullable(instance.channel()).ifPresent(to::setChannel);
         return to.build();
     }
 

@@ -18,10 +18,12 @@ import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.DeliveryRecord;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Header;
+import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.transaction.TransactionKind;
+import java.util.Optional;
 
 /** Encodes transactions for a snapshot. The inverse of {@link TransactionDecoder}. */
 final class TransactionEncoder {
@@ -71,33 +73,19 @@ final class TransactionEncoder {
 
     private static OutlineRecord encode(Outline outline) {
         OutlineRecord.Builder builder = OutlineRecord.newBuilder().setKind(encode(outline.kind()));
-        if (outline.name() != null) {
-            builder.setName(outline.name());
-        }
-        if (outline.owner() != null) {
-            builder.setOwner(outline.owner());
-        }
-        if (outline.reason() != null) {
-            builder.setReason(ValueCodec.encode(outline.reason()));
-        }
+        Optional.ofNullable(outline.name()).ifPresent(builder::setName);
+        Optional.ofNullable(outline.owner()).ifPresent(builder::setOwner);
+        Optional.ofNullable(outline.reason()).map(ValueCodec::encode).ifPresent(builder::setReason);
         outline.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
         return builder.build();
     }
 
     private static void addHeader(Header header, TransactionRecord.Builder builder) {
         builder.setId(header.id().value()).setKind(encode(header.kind()));
-        if (header.name() != null) {
-            builder.setName(header.name());
-        }
-        if (header.deadline() != null) {
-            builder.setDeadlineMillis(header.deadline().millis());
-        }
-        if (header.owner() != null) {
-            builder.setOwner(header.owner());
-        }
-        if (header.trace() != null) {
-            builder.setTrace(header.trace().toString());
-        }
+        Optional.ofNullable(header.name()).ifPresent(builder::setName);
+        Optional.ofNullable(header.deadline()).map(LogTime::millis).ifPresent(builder::setDeadlineMillis);
+        Optional.ofNullable(header.owner()).ifPresent(builder::setOwner);
+        Optional.ofNullable(header.trace()).map(Object::toString).ifPresent(builder::setTrace);
     }
 
     private static BranchRecord encode(Branch branch) {
@@ -106,27 +94,17 @@ final class TransactionEncoder {
                 .setSpec(ValueCodec.encode(branch.spec()))
                 .setState(encode(branch.state()))
                 .setAttempts(delivery.attempts());
-        if (delivery.lastError() != null) {
-            builder.setLastError(delivery.lastError());
-        }
-        if (delivery.nextAttemptAt() != null) {
-            builder.setNextAttemptAtMillis(delivery.nextAttemptAt().millis());
-        }
-        if (delivery.acknowledgedAt() != null) {
-            builder.setAcknowledgedAtMillis(delivery.acknowledgedAt().millis());
-        }
-        if (branch.resolution() != null) {
-            builder.setResolution(ValueCodec.encode(branch.resolution()));
-        }
+        Optional.ofNullable(delivery.lastError()).ifPresent(builder::setLastError);
+        Optional.ofNullable(delivery.nextAttemptAt()).map(LogTime::millis).ifPresent(builder::setNextAttemptAtMillis);
+        Optional.ofNullable(delivery.acknowledgedAt()).map(LogTime::millis).ifPresent(builder::setAcknowledgedAtMillis);
+        Optional.ofNullable(branch.resolution()).map(ValueCodec::encode).ifPresent(builder::setResolution);
         return builder.build();
     }
 
     private static EventRecord encode(TransactionEvent event) {
         EventRecord.Builder builder =
                 EventRecord.newBuilder().setAtMillis(event.at().millis()).setKind(encode(event.kind()));
-        if (event.detail() != null) {
-            builder.setDetail(event.detail());
-        }
+        Optional.ofNullable(event.detail()).ifPresent(builder::setDetail);
         return builder.build();
     }
 

@@ -7,6 +7,7 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Turn;
 import dev.concordat.protocol.TransactionId;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the turns of sagas, and the commands that change them. */
@@ -19,12 +20,8 @@ final class TurnCodec {
                 .setTransaction(from.id().value())
                 .setTurn(from.turn());
         from.branches().forEach(branch -> builder.addBranches(ValueCodec.encode(branch)));
-        if (from.claim() != null) {
-            builder.setClaim(from.claim());
-        }
-        if (from.owner() != null) {
-            builder.setOwner(from.owner());
-        }
+        Optional.ofNullable(from.claim()).ifPresent(builder::setClaim);
+        Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();
     }
 
@@ -43,9 +40,7 @@ final class TurnCodec {
                 .setTurn(from.turn())
                 .setClaim(from.claim())
                 .setTimeout(ValueCodec.encode(from.timeout()));
-        if (from.owner() != null) {
-            builder.setOwner(from.owner());
-        }
+        Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();
     }
 
@@ -66,12 +61,8 @@ final class TurnCodec {
                 .setNumber(from.number())
                 .setSuspended(from.suspended())
                 .setSinceMillis(from.since().millis());
-        if (from.claim() != null) {
-            builder.setClaim(from.claim());
-        }
-        if (from.expiresAt() != null) {
-            builder.setExpiresAtMillis(from.expiresAt().millis());
-        }
+        Optional.ofNullable(from.claim()).ifPresent(builder::setClaim);
+        Optional.ofNullable(from.expiresAt()).map(LogTime::millis).ifPresent(builder::setExpiresAtMillis);
         return TransactionRecord.Active.newBuilder().setTurn(builder).build();
     }
 

@@ -21,6 +21,7 @@ import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Encodes and decodes the values that entries and snapshots share. Enums are mapped by name, never by ordinal. */
@@ -69,15 +70,9 @@ final class ValueCodec {
                 .setBranch(spec.branch().value())
                 .setStep(spec.step())
                 .setParticipant(spec.participant().value());
-        if (spec.callback() != null) {
-            record.setCallback(spec.callback());
-        }
-        if (spec.vote() != null) {
-            record.setVote(encode(spec.vote()));
-        }
-        if (spec.instance() != null) {
-            record.setInstance(spec.instance());
-        }
+        Optional.ofNullable(spec.callback()).ifPresent(record::setCallback);
+        Optional.ofNullable(spec.vote()).map(ValueCodec::encode).ifPresent(record::setVote);
+        Optional.ofNullable(spec.instance()).ifPresent(record::setInstance);
         return record.build();
     }
 
