@@ -71,11 +71,8 @@ public final class GlobalTransactionContext {
      * @see ToleratesRollback
      */
     public static <T extends @Nullable Object> T toleratingRollback(Supplier<T> work) {
-        BranchScope.Binding tolerance = LocalWorkResolver.tolerate();
-        try {
+        try (BranchScope.Binding tolerance = LocalWorkResolver.tolerate()) {
             return work.get();
-        } finally {
-            tolerance.close();
         }
     }
 
@@ -97,11 +94,8 @@ public final class GlobalTransactionContext {
         Supplier<BranchScope.Binding> context =
                 captured.isPresent() ? captured.get()::begin : Handover.capture()::begin;
         return () -> {
-            BranchScope.Binding binding = context.get();
-            try {
+            try (BranchScope.Binding binding = context.get()) {
                 return work.get();
-            } finally {
-                binding.close();
             }
         };
     }

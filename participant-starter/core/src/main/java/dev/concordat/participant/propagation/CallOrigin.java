@@ -110,11 +110,8 @@ final class CallOrigin {
     }
 
     void run(Runnable callback) {
-        BranchScope.Binding binding = bind();
-        try {
+        try (BranchScope.Binding binding = bind()) {
             callback.run();
-        } finally {
-            binding.close();
         }
     }
 }

@@ -137,11 +137,8 @@ public final class FeignPropagation implements Capability {
 
     /** Below a load balancer, an {@code OkHttpClient} bean would see only an instance's address, which is not excluded. */
     private static Response executeOutside(Client client, Request request, Request.Options options) throws IOException {
-        BranchScope.Binding binding = BranchScope.bindNone();
-        try {
+        try (BranchScope.Binding binding = BranchScope.bindNone()) {
             return client.execute(request, options);
-        } finally {
-            binding.close();
         }
     }
 

@@ -26,7 +26,6 @@ import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests for which transaction managers a rollback before the first statement aborts the global transaction. */
-@SuppressWarnings("try")
 class LocalTransactionsAutoConfigurationTest {
 
     private final DataSource plain = Mockito.mock(Answers.RETURNS_DEEP_STUBS);

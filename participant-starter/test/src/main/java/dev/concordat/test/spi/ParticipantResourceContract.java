@@ -214,12 +214,9 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private BranchKey prepare(TransactionId id, String workItem, OwningCluster cluster) {
         R resource = instance(enlister);
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("contract"));
-        BranchScope.Binding binding =
-                new BranchScope(id, branches, TIMEOUT, System::nanoTime, PrepareMode.ON_RETURN, cluster).bind();
-        try {
+        try (BranchScope.Binding binding =
+                new BranchScope(id, branches, TIMEOUT, System::nanoTime, PrepareMode.ON_RETURN, cluster).bind()) {
             work(resource, workItem);
-        } finally {
-            binding.close();
         }
         assertThat(branches.local().prepared())
                 .as("the branches that the work prepared")

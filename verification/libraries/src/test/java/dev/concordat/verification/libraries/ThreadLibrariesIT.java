@@ -26,7 +26,6 @@ import org.springframework.util.function.ThrowingConsumer;
 class ThreadLibrariesIT extends ShopFixture {
 
     @Test
-    @SuppressWarnings("try") // The close method of a bulkhead declares Exception.
     void bulkheadParticipatesOnlyWithThePropagator() throws Exception {
         var config = ThreadPoolBulkheadConfig.custom()
                 .contextPropagator(new BranchScopePropagator())

@@ -126,11 +126,9 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
                         call.getMethod());
             }
             PersistenceContexts contexts = independent ? PersistenceContexts.suspend(call.getArguments()) : null;
-            BranchScope.Binding mark = RequiresNew.mark();
-            try {
+            try (BranchScope.Binding mark = RequiresNew.mark()) {
                 return call.proceed();
             } finally {
-                mark.close();
                 if (contexts != null) {
                     contexts.resume();
                 }
@@ -142,11 +140,8 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            BranchScope.Binding cleared = RequiresNew.clearMark();
-            try {
+            try (BranchScope.Binding cleared = RequiresNew.clearMark()) {
                 return call.proceed();
-            } finally {
-                cleared.close();
             }
         }
     }

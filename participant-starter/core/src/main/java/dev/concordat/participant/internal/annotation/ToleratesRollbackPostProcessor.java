@@ -21,11 +21,8 @@ public final class ToleratesRollbackPostProcessor extends AbstractBeanFactoryAwa
         // Before the post-processor of @Async, so that this advice is inside it and runs on the method's thread.
         setOrder(LOWEST_PRECEDENCE - 1);
         MethodInterceptor tolerating = call -> {
-            BranchScope.Binding tolerance = LocalWorkResolver.tolerate();
-            try {
+            try (BranchScope.Binding tolerance = LocalWorkResolver.tolerate()) {
                 return call.proceed();
-            } finally {
-                tolerance.close();
             }
         };
         this.advisor = new DefaultPointcutAdvisor(

@@ -34,7 +34,7 @@ public final class CapturedContext {
     private final String callSite;
     private final LocalTransactions.@Nullable LocalTransaction enclosingTransaction =
             LocalTransactions.innermost().orElse(null);
-    private final @Nullable CapturedContext parent = ThreadBinding.currentSnapshot();
+    private final @Nullable CapturedContext parent = ThreadBinding.currentTask();
     private final AtomicReference<State> state = new AtomicReference<>(State.SUBMITTED);
     private volatile boolean participated;
     private volatile boolean optional;
@@ -80,8 +80,8 @@ public final class CapturedContext {
      * transaction.
      */
     public static boolean isSubmittedFrom(LocalTransactions.LocalTransaction local) {
-        for (CapturedContext snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
-            if (local.equals(snapshot.enclosingTransaction)) {
+        for (CapturedContext context = ThreadBinding.currentTask(); context != null; context = context.parent) {
+            if (local.equals(context.enclosingTransaction)) {
                 return true;
             }
         }
@@ -128,7 +128,7 @@ public final class CapturedContext {
         if (start()) {
             return this;
         }
-        // The repeated run reports its work to a new snapshot, so assume that this one has done work.
+        // The repeated run reports its work to a new context, so assume that this one has done work.
         markParticipating();
         CapturedContext rerun = new CapturedContext(scope, callSite);
         rerun.start();
@@ -154,10 +154,10 @@ public final class CapturedContext {
      * counts as transactional work of every task that led to this thread.
      */
     public static void markCurrentTaskParticipating() {
-        for (CapturedContext snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
-            snapshot.markParticipating();
-            if (snapshot.parent == null && snapshot.callSite.equals(LIBRARY)) {
-                snapshot.scope.tasks().markAllParticipating();
+        for (CapturedContext context = ThreadBinding.currentTask(); context != null; context = context.parent) {
+            context.markParticipating();
+            if (context.parent == null && context.callSite.equals(LIBRARY)) {
+                context.scope.tasks().markAllParticipating();
             }
         }
     }
@@ -210,11 +210,8 @@ public final class CapturedContext {
     /** Returns a task that runs the work in the captured scope. */
     public Runnable wrap(Runnable work) {
         return () -> {
-            BranchScope.Binding binding = begin();
-            try {
+            try (BranchScope.Binding binding = begin()) {
                 work.run();
-            } finally {
-                binding.close();
             }
         };
     }
@@ -222,11 +219,8 @@ public final class CapturedContext {
     /** Returns a callable that runs the work in the captured scope. */
     public <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
         return () -> {
-            BranchScope.Binding binding = begin();
-            try {
+            try (BranchScope.Binding binding = begin()) {
                 return work.call();
-            } finally {
-                binding.close();
             }
         };
     }

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.context;
 import dev.concordat.protocol.TransactionId;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the transaction whose branch this thread is completing with application code, such as a TCC handler. That code
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompletingTransaction {
 
-    private static final ThreadLocal<@Nullable TransactionId> CURRENT = new ThreadLocal<>();
+    private static final ScopedLocal<TransactionId> CURRENT = new ScopedLocal<>();
 
     private CompletingTransaction() {}
 
@@ -22,12 +21,8 @@ public final class CompletingTransaction {
 
     /** Runs work without which the transaction cannot finish. */
     public static <T> T call(TransactionId transaction, Supplier<T> work) {
-        TransactionId outer = CURRENT.get();
-        CURRENT.set(transaction);
-        try {
+        try (BranchScope.Binding completing = CURRENT.bind(transaction)) {
             return work.get();
-        } finally {
-            CURRENT.set(outer);
         }
     }
 }

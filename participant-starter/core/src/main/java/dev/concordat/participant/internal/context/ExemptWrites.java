@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Marks work that writes outside any global transaction by design, so that the policy for such writes does not apply. */
 public final class ExemptWrites {
 
-    private static final ThreadLocal<@Nullable Boolean> ACTIVE = new ThreadLocal<>();
+    private static final ScopedLocal<Boolean> ACTIVE = new ScopedLocal<>();
 
     private ExemptWrites() {}
 
@@ -17,24 +17,18 @@ public final class ExemptWrites {
 
     /** Suspends the current global transaction, if any, and exempts the thread's writes until the result is closed. */
     public static BranchScope.Binding begin() {
-        boolean outermost = !areActive();
-        ACTIVE.set(true);
+        BranchScope.Binding exempt = ACTIVE.bind(true);
         BranchScope.Binding unbound = BranchScope.bindNone();
         return () -> {
             unbound.close();
-            if (outermost) {
-                ACTIVE.remove();
-            }
+            exempt.close();
         };
     }
 
     /** Runs the work between {@link #begin} and its end. */
     public static <T extends @Nullable Object> T call(Supplier<T> work) {
-        BranchScope.Binding exemption = begin();
-        try {
+        try (BranchScope.Binding exemption = begin()) {
             return work.get();
-        } finally {
-            exemption.close();
         }
     }
 }

@@ -61,11 +61,8 @@ public final class Handover {
     /** Returns a task that runs the work in this context. */
     public Runnable wrap(Runnable work) {
         return () -> {
-            BranchScope.Binding binding = begin();
-            try {
+            try (BranchScope.Binding binding = begin()) {
                 work.run();
-            } finally {
-                binding.close();
             }
         };
     }
@@ -73,11 +70,8 @@ public final class Handover {
     /** Returns a callable that runs the work in this context. */
     public <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
         return () -> {
-            BranchScope.Binding binding = begin();
-            try {
+            try (BranchScope.Binding binding = begin()) {
                 return work.call();
-            } finally {
-                binding.close();
             }
         };
     }

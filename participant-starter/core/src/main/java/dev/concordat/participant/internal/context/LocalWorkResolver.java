@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.context;
 import dev.concordat.participant.internal.branch.LocalWork;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -31,7 +30,7 @@ public final class LocalWorkResolver {
             "io.github.resilience4j.retry.",
             "dev.failsafe.");
 
-    private static final ThreadLocal<@Nullable Integer> TOLERATED = new ThreadLocal<>();
+    private static final ScopedLocal<Boolean> TOLERATED = new ScopedLocal<>();
 
     private LocalWorkResolver() {}
 
@@ -108,14 +107,6 @@ public final class LocalWorkResolver {
      * Allows the global transaction to commit without work that rolls back on this thread, until the result is closed.
      */
     public static BranchScope.Binding tolerate() {
-        Integer previous = TOLERATED.get();
-        TOLERATED.set(previous == null ? 1 : previous + 1);
-        return () -> {
-            if (previous == null) {
-                TOLERATED.remove();
-            } else {
-                TOLERATED.set(previous);
-            }
-        };
+        return TOLERATED.bind(true);
     }
 }

@@ -58,6 +58,16 @@ public final class PersistenceContexts {
         }
     }
 
+    /**
+     * Clears the thread's contexts after an abort or an unknown outcome, as Spring does after a local rollback. Their entities
+     * would be read as if they were stored, and written with the next change.
+     */
+    public static void clear() {
+        if (JPA) {
+            TransactionSynchronizationManager.getResourceMap().values().forEach(SuspendedEntityManager::clear);
+        }
+    }
+
     /** Whether the value is or holds an entity that only a suspended context manages, so that changes to it are not stored now. */
     public boolean isSuspended(@Nullable Object value) {
         return suspended.stream().anyMatch(context -> context.isOnlyManagerOf(value));

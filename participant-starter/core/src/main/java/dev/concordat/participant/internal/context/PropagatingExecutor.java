@@ -17,15 +17,15 @@ public final class PropagatingExecutor extends AbstractExecutorService {
     }
 
     /** A task with its captured context. */
-    private record Task(CapturedContext snapshot, Runnable work) implements Runnable {
+    private record Task(CapturedContext context, Runnable work) implements Runnable {
         @Override
         public void run() {
-            BranchScope.Binding binding = snapshot.beginTask();
+            BranchScope.Binding binding = context.beginTask();
             try {
                 work.run();
             } catch (Throwable failure) {
                 // A task with a future does not get here, because the future stores its failure.
-                snapshot.onUncaughtFailure(failure);
+                context.onUncaughtFailure(failure);
                 throw failure;
             } finally {
                 binding.close();
@@ -38,7 +38,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
      */
     public static Runnable wrap(Runnable work) {
         return CapturedContext.capture()
-                .<Runnable>map(snapshot -> new Task(snapshot, work))
+                .<Runnable>map(context -> new Task(context, work))
                 .orElseGet(() -> Handover.capture().wrap(work));
     }
 
@@ -67,7 +67,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
 
     private static void drop(Runnable task) {
         if (task instanceof Task wrapped) {
-            wrapped.snapshot().drop();
+            wrapped.context().drop();
         }
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequiresNew {
 
-    private static final ThreadLocal<@Nullable BranchScope> REQUESTED_IN = new ThreadLocal<>();
+    private static final ScopedLocal<BranchScope> REQUESTED_IN = new ScopedLocal<>();
 
     private RequiresNew() {}
 
@@ -17,7 +17,7 @@ public final class RequiresNew {
      * that begins after this call belongs to the same method, so the method's work stays part of it.
      */
     public static BranchScope.Binding mark() {
-        return set(BranchScope.current().orElse(null));
+        return REQUESTED_IN.bind(BranchScope.current().orElse(null));
     }
 
     /**
@@ -25,21 +25,7 @@ public final class RequiresNew {
      * others that begin inside it.
      */
     public static BranchScope.Binding clearMark() {
-        return set(null);
-    }
-
-    private static BranchScope.Binding set(@Nullable BranchScope scope) {
-        BranchScope previous = REQUESTED_IN.get();
-        put(scope);
-        return () -> put(previous);
-    }
-
-    private static void put(@Nullable BranchScope scope) {
-        if (scope == null) {
-            REQUESTED_IN.remove();
-        } else {
-            REQUESTED_IN.set(scope);
-        }
+        return REQUESTED_IN.bind(null);
     }
 
     static boolean isRequestedIn(@Nullable BranchScope scope) {

@@ -56,6 +56,13 @@ record SuspendedEntityManager(
         }
     }
 
+    static void clear(Object resource) {
+        if (resource instanceof EntityManagerHolder holder
+                && holder.getEntityManager().isOpen()) {
+            holder.getEntityManager().clear();
+        }
+    }
+
     private static @Nullable HibernateSession hibernate(EntityManagerHolder holder) {
         return PersistenceContexts.HIBERNATE ? HibernateSession.of(holder) : null;
     }

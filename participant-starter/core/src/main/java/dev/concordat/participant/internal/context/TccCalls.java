@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** Records on the thread which TCC branch's method is running, and whether the next local transaction is its try. */
 public final class TccCalls {
 
-    private static final ThreadLocal<@Nullable BranchKey> RUNNING = new ThreadLocal<>();
-    private static final ThreadLocal<@Nullable Boolean> BEGINNING = new ThreadLocal<>();
+    private static final ScopedLocal<BranchKey> RUNNING = new ScopedLocal<>();
+    private static final ScopedLocal<Boolean> BEGINNING = new ScopedLocal<>();
 
     private TccCalls() {}
 
@@ -27,26 +27,15 @@ public final class TccCalls {
 
     /** Runs a method of the branch. */
     public static @Nullable Object run(BranchKey branch, Call method) throws Throwable {
-        BranchKey outer = RUNNING.get();
-        RUNNING.set(branch);
-        try {
+        try (BranchScope.Binding running = RUNNING.bind(branch)) {
             return method.run();
-        } finally {
-            if (outer == null) {
-                RUNNING.remove();
-            } else {
-                RUNNING.set(outer);
-            }
         }
     }
 
     /** Marks the local transaction that {@code begin} starts, and the connection that it uses, as those of a try. */
     public static <T> T beginTry(Supplier<T> begin) {
-        BEGINNING.set(true);
-        try {
+        try (BranchScope.Binding beginning = BEGINNING.bind(true)) {
             return begin.get();
-        } finally {
-            BEGINNING.remove();
         }
     }
 

@@ -22,7 +22,7 @@ public final class ThreadBinding implements BranchScope.Binding {
     private final @Nullable BranchScope scope;
     private final @Nullable ThreadBinding previous = CURRENT.get();
     private final @Nullable ThreadOrigin previousOrigin;
-    private final @Nullable CapturedContext snapshot;
+    private final @Nullable CapturedContext task;
     private final boolean insideScope;
     private boolean boundByLibrary;
 
@@ -33,10 +33,10 @@ public final class ThreadBinding implements BranchScope.Binding {
     private boolean sameTask;
 
     private ThreadBinding(
-            @Nullable BranchScope scope, @Nullable ThreadOrigin previousOrigin, @Nullable CapturedContext snapshot) {
+            @Nullable BranchScope scope, @Nullable ThreadOrigin previousOrigin, @Nullable CapturedContext task) {
         this.scope = scope;
         this.previousOrigin = previousOrigin;
-        this.snapshot = snapshot;
+        this.task = task;
         this.insideScope = scope != null || (previous != null && previous.insideScope);
     }
 
@@ -71,12 +71,12 @@ public final class ThreadBinding implements BranchScope.Binding {
         return binding == null || binding.hidden ? null : binding.scope;
     }
 
-    static @Nullable CapturedContext currentSnapshot() {
+    static @Nullable CapturedContext currentTask() {
         ThreadBinding binding = CURRENT.get();
         while (binding != null && binding.sameTask) {
             binding = binding.previous;
         }
-        return binding == null ? null : binding.snapshot;
+        return binding == null ? null : binding.task;
     }
 
     static @Nullable ThreadOrigin origin() {
@@ -94,16 +94,16 @@ public final class ThreadBinding implements BranchScope.Binding {
                 : Optional.ofNullable(origin.openScope()).filter(open -> origin.coversCurrentTask());
     }
 
-    static ThreadBinding push(@Nullable BranchScope scope, @Nullable CapturedContext snapshot) {
-        return new ThreadBinding(scope, origin(), snapshot).bind(scope == null ? null : scope.origin());
+    static ThreadBinding push(@Nullable BranchScope scope, @Nullable CapturedContext task) {
+        return new ThreadBinding(scope, origin(), task).bind(scope == null ? null : scope.origin());
     }
 
     /**
      * Binds the scope for a task of an executor that propagates the context of every task. The scope in which the
      * thread was started is then irrelevant, because each task carries its own.
      */
-    static ThreadBinding pushTask(BranchScope scope, CapturedContext snapshot) {
-        return new ThreadBinding(scope, CURRENT.get() == null ? null : origin(), snapshot).bind(scope.origin());
+    static ThreadBinding pushTask(BranchScope scope, CapturedContext task) {
+        return new ThreadBinding(scope, CURRENT.get() == null ? null : origin(), task).bind(scope.origin());
     }
 
     /** Binds no scope, for a task that comes from this origin without its context. */
@@ -141,14 +141,14 @@ public final class ThreadBinding implements BranchScope.Binding {
         }
         ThreadBinding binding;
         if (target != null) {
-            CapturedContext snapshot = CapturedContext.ofLibrary(target);
+            CapturedContext task = CapturedContext.ofLibrary(target);
             // Checked second: once the task is tracked, the scope waits for it before it releases anything.
             if (target.tasks().hasReleasedPipelines()) {
                 switchTo(null);
                 return;
             }
-            snapshot.start();
-            binding = push(target, snapshot);
+            task.start();
+            binding = push(target, task);
         } else if (current != null && current.scope != null && !current.boundByLibrary) {
             binding = pushHidden(current.scope);
         } else {
@@ -188,8 +188,8 @@ public final class ThreadBinding implements BranchScope.Binding {
     @Override
     public void close() {
         set(previous, previousOrigin);
-        if (snapshot != null) {
-            snapshot.end();
+        if (task != null) {
+            task.end();
         }
     }
 }

@@ -214,11 +214,9 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
         @Override
         public void onCancel() {
             // Bound, so that a stream cannot write what it has received so far outside the transaction.
-            BranchScope.Binding binding = call.scope().bind();
-            try {
+            try (BranchScope.Binding binding = call.scope().bind()) {
                 handler.onCancel();
             } finally {
-                binding.close();
                 close(Status.CANCELLED, new Metadata());
             }
         }

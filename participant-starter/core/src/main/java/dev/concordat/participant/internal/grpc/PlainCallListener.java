@@ -30,11 +30,8 @@ public final class PlainCallListener<Q> extends SimpleForwardingServerCallListen
     }
 
     private static void run(Runnable callback) {
-        BranchScope.Binding binding = BranchScope.current().isEmpty() ? BranchScope.bindNone() : () -> {};
-        try {
+        try (BranchScope.Binding binding = BranchScope.current().isEmpty() ? BranchScope.bindNone() : () -> {}) {
             callback.run();
-        } finally {
-            binding.close();
         }
     }
 }

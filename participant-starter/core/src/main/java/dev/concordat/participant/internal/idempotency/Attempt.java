@@ -124,11 +124,8 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         if (commitsEarlierSteps || hasWork()) {
             return false;
         }
-        BranchScope.Binding unbound = BranchScope.bindNone();
-        try {
+        try (BranchScope.Binding unbound = BranchScope.bindNone()) {
             scope.tasks().awaitAll();
-        } finally {
-            unbound.close();
         }
         if (hasWork()) {
             return false;

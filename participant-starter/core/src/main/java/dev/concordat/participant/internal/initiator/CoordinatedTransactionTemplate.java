@@ -6,6 +6,7 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.RunningTasks;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.feature.CallPlan;
@@ -131,17 +132,14 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private <T extends @Nullable Object, E extends Throwable> T run(
             BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> work) throws E {
         T result;
-        BranchScope.Binding binding = scope.bind();
-        try {
+        try (BranchScope.Binding binding = scope.bind()) {
             result = work.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
-            // Unbind the scope first, because nothing that follows may join it.
-            binding.close();
+            // The scope is unbound by now, and nothing that follows may join it.
             endAfterException(thrown, scope, options);
             SelfConflictHint.explain(scope, thrown);
             throw thrown;
         }
-        binding.close();
         complete(scope, options);
         return result;
     }
@@ -153,7 +151,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 .findFirst()
                 .orElse(Completion.OnFailure.BY_ROLLBACK_RULES);
         if (next == Completion.OnFailure.BY_ROLLBACK_RULES && RollbackRules.aborts(scope, options, thrown)) {
-            PersistenceContextCleaner.clear();
+            PersistenceContexts.clear();
             initiator.abortAfterFailure(scope, thrown);
         } else if (next != Completion.OnFailure.ALREADY_ENDED) {
             completeAfterException(thrown, scope, options);
@@ -177,7 +175,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         try {
             initiator.complete(scope, options.awaitCompletion());
         } catch (RuntimeException | Error commitFailure) {
-            PersistenceContextCleaner.clear();
+            PersistenceContexts.clear();
             throw commitFailure;
         }
     }
@@ -204,11 +202,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     private static <T extends @Nullable Object, E extends Throwable> T runUnbound(
             GlobalTransactionCallback<T, E> callback) throws E {
-        BranchScope.Binding binding = BranchScope.bindNone();
-        try {
+        try (BranchScope.Binding binding = BranchScope.bindNone()) {
             return callback.execute(null);
-        } finally {
-            binding.close();
         }
     }
 }

@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.onephase;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.internal.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.initiator.Completion;
-import dev.concordat.participant.internal.initiator.PersistenceContextCleaner;
 import dev.concordat.protocol.TransactionId;
 
 /** Reports the outcome of a one-phase commit to the caller, if the transaction has attempted one. */
@@ -21,7 +21,7 @@ record OnePhaseCompletion(OnePhaseCommit state) implements Completion {
         if (state.result().isEmpty()) {
             return OnFailure.BY_ROLLBACK_RULES;
         }
-        PersistenceContextCleaner.clear();
+        PersistenceContexts.clear();
         replaceFailure(state.result().orElseThrow(), thrown);
         return OnFailure.ALREADY_ENDED;
     }

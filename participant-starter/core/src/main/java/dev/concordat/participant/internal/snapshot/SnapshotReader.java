@@ -135,8 +135,7 @@ public final class SnapshotReader implements TransactionFeature {
                 ? suspender.getTransaction(
                         new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NOT_SUPPORTED))
                 : null;
-        BranchScope.Binding binding = scope.bind();
-        try {
+        try (BranchScope.Binding binding = scope.bind()) {
             PersistenceContexts contexts = PersistenceContexts.suspend();
             try {
                 return callback.execute(GlobalTransactionContext.current().orElse(null));
@@ -144,7 +143,6 @@ public final class SnapshotReader implements TransactionFeature {
                 contexts.resume();
             }
         } finally {
-            binding.close();
             if (suspended != null) {
                 suspender.commit(suspended);
             }

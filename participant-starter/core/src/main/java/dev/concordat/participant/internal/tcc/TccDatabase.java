@@ -87,13 +87,10 @@ final class TccDatabase {
 
     private <T extends @Nullable Object, E extends Throwable> T run(
             PlatformTransactionManager transactionManager, TransactionDefinition definition, Work<T, E> work) throws E {
-        BranchScope.Binding exemption = ExemptWrites.begin();
-        try {
+        try (BranchScope.Binding exemption = ExemptWrites.begin()) {
             store();
             return complete(
                     transactionManager, transactionManager.getTransaction(definition), requireBoundConnection(work));
-        } finally {
-            exemption.close();
         }
     }
 

@@ -102,11 +102,8 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
                     ? invocation.getUserAttribute(SNAPSHOT_ATTRIBUTE)
                     : null;
             if (attribute instanceof Handover handover) {
-                BranchScope.Binding binding = handover.begin();
-                try {
+                try (BranchScope.Binding binding = handover.begin()) {
                     return call.proceed();
-                } finally {
-                    binding.close();
                 }
             }
             if (!(attribute instanceof CapturedContext snapshot)) {

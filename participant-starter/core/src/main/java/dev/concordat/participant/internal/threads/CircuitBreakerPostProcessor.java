@@ -66,11 +66,8 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
                     captured.isPresent() ? captured.get()::beginTask : Handover.capture()::begin;
             try {
                 return breaker.apply(() -> {
-                    BranchScope.Binding binding = context.get();
-                    try {
+                    try (BranchScope.Binding binding = context.get()) {
                         return work.get();
-                    } finally {
-                        binding.close();
                     }
                 });
             } finally {

@@ -138,11 +138,8 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
      */
     private static Runnable withoutTransaction(Runnable task) {
         return () -> {
-            BranchScope.Binding binding = BranchScope.bindNone();
-            try {
+            try (BranchScope.Binding binding = BranchScope.bindNone()) {
                 task.run();
-            } finally {
-                binding.close();
             }
         };
     }

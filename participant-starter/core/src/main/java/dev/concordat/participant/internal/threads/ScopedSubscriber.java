@@ -57,15 +57,12 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
     }
 
     void subscribeTo(CorePublisher<Object> source) {
-        Binding binding = upstream.get();
-        try {
+        try (Binding binding = upstream.get()) {
             if (context.hasKey(BranchScope.CONTEXT_KEY)) {
                 subscribeInScope(source);
             } else {
                 source.subscribe(this);
             }
-        } finally {
-            binding.close();
         }
     }
 
@@ -82,42 +79,31 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
     @Override
     public void onSubscribe(Subscription subscription) {
         this.subscription = subscription;
-        Binding binding = upstream.get();
-        try {
+        try (Binding binding = upstream.get()) {
             target.onSubscribe(this);
-        } finally {
-            binding.close();
         }
     }
 
     @Override
     public void request(long count) {
-        Binding binding = upstream.get();
-        try {
+        try (Binding binding = upstream.get()) {
             subscription.request(count);
-        } finally {
-            binding.close();
         }
     }
 
     @Override
     public void cancel() {
-        Binding binding = upstream.get();
-        try {
+        try (Binding binding = upstream.get()) {
             subscription.cancel();
         } finally {
-            binding.close();
             end();
         }
     }
 
     @Override
     public void onNext(Object value) {
-        Binding binding = downstream.get();
-        try {
+        try (Binding binding = downstream.get()) {
             target.onNext(value);
-        } finally {
-            binding.close();
         }
     }
 
@@ -126,22 +112,18 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
         if (unobserved && task != null) {
             task.onUncaughtFailure(failure);
         }
-        Binding binding = downstream.get();
-        try {
+        try (Binding binding = downstream.get()) {
             target.onError(failure);
         } finally {
-            binding.close();
             end();
         }
     }
 
     @Override
     public void onComplete() {
-        Binding binding = downstream.get();
-        try {
+        try (Binding binding = downstream.get()) {
             target.onComplete();
         } finally {
-            binding.close();
             end();
         }
     }

@@ -33,7 +33,6 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * Tests that a transaction declared as REQUIRES_NEW, by any means, is recognized while it begins, and that no other
  * transaction is.
  */
-@SuppressWarnings("try")
 @ExtendWith(OutputCaptureExtension.class)
 class RequiresNewPostProcessorTest {
 

@@ -9,7 +9,6 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("try")
 class BranchScopeTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.TransactionExecution;
 
-@SuppressWarnings("try")
 class LocalTransactionsTest {
 
     private final LocalTransactions manager = new LocalTransactions(() -> true, true);

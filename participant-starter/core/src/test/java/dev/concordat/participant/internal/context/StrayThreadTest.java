@@ -20,7 +20,6 @@ import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("try")
 class StrayThreadTest {
 
     private final BranchScope scope = TestDefaults.scope(

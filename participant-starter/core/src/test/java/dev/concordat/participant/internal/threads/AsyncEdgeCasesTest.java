@@ -24,7 +24,6 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
 /** Tests asynchronous work that is rejected, is cancelled or fails. */
 @Timeout(20)
-@SuppressWarnings("try")
 class AsyncEdgeCasesTest {
 
     /** A bean with one asynchronous and one synchronous method. */

@@ -24,7 +24,6 @@ import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
-@SuppressWarnings("try")
 @Timeout(60)
 class AsyncPostProcessorTest {
 

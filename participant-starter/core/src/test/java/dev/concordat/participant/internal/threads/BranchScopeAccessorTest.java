@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("try")
 class BranchScopeAccessorTest {
 
     private final BranchScopeAccessor accessor = new BranchScopeAccessor();

@@ -40,7 +40,6 @@ import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-@SuppressWarnings("try")
 @Timeout(60)
 class ExecutorPostProcessorTest {
 

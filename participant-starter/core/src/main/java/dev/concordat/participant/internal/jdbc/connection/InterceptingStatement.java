@@ -75,7 +75,6 @@ final class InterceptingStatement implements InvocationHandler {
         return arguments == null || arguments.length == 0 ? null : arguments[0];
     }
 
-    @SuppressWarnings("try") // The check runs when it is closed.
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         interceptor.beforeOperation(firstArgument(arguments) instanceof String text ? text : sql);
         interceptor.requireCurrentConnection(createdOn);
