@@ -32,6 +32,11 @@ public interface HeldEnlistment {
      */
     VoteResult vote();
 
+    /** Whether the held transaction has ended before it kept any work, so that it has no vote. */
+    default boolean isAbandoned() {
+        return false;
+    }
+
     /**
      * Ends the enlistment. Never throws because of a lost connection: work that cannot be rolled back then cannot
      * commit either.

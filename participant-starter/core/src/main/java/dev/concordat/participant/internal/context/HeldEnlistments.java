@@ -24,7 +24,9 @@ public final class HeldEnlistments {
     public List<HeldEnlistment.VoteResult> prepareAll() {
         List<HeldEnlistment.VoteResult> votes = new ArrayList<>();
         for (HeldEnlistment last = pollLast(); last != null; last = pollLast()) {
-            votes.add(last.vote());
+            if (!last.isAbandoned()) {
+                votes.add(last.vote());
+            }
         }
         return votes;
     }

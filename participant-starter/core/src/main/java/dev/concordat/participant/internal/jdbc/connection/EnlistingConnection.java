@@ -143,11 +143,13 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public void rollback(Savepoint savepoint) throws SQLException {
-        if (transaction.branch() instanceof HeldWork work) {
-            work.onRollback();
-        }
         transaction.snapshot().markLocksReleased();
-        runSavepointOperation(() -> super.rollback(savepoint));
+        runSavepointOperation(() -> {
+            if (transaction.branch() instanceof HeldWork work) {
+                work.onRollback();
+            }
+            super.rollback(savepoint);
+        });
     }
 
     @Override

@@ -67,4 +67,9 @@ final class CallEnlistment implements HeldEnlistment {
         VoteOutcome result = held.vote();
         return new VoteResult(held.key().branch(), result.vote(), result.detail());
     }
+
+    @Override
+    public boolean isAbandoned() {
+        return held.isRestartable();
+    }
 }

@@ -165,22 +165,14 @@ final class ConversationLock {
         }
     }
 
-    /** Counts kept work if it is nested, because the enclosing work assumes that its changes remain. */
-    void countNestedCommit() {
-        lock.lock();
-        try {
-            if (!activeWork.isEmpty()) {
-                nestedCommitCount++;
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    void release(HeldWork work) {
+    /** Ends the work's turn. Nested work that is kept is counted before the enclosing work can roll back. */
+    void release(HeldWork work, boolean kept) {
         lock.lock();
         try {
             activeWork.remove(work);
+            if (kept && !activeWork.isEmpty()) {
+                nestedCommitCount++;
+            }
             changed.signalAll();
         } finally {
             lock.unlock();

@@ -128,11 +128,12 @@ final class HeldTransaction {
         CallEnlistment enlistment = conversationLock.acquire(
                 work,
                 call -> new CallEnlistment(this, work.scope(), call, deferred().size()));
-        String savepoint;
         try {
             lockConnection(work);
             try {
-                savepoint = savepoints.begin(HeldTransactions.sessionMark(instance()), work.isReadOnly());
+                String savepoint = savepoints.begin(HeldTransactions.sessionMark(instance()), work.isReadOnly());
+                enlistment.recordStart(savepoint);
+                work.recordStart(savepoint, nestedCommitCount());
             } finally {
                 unlockConnection();
             }
@@ -140,8 +141,6 @@ final class HeldTransaction {
             abort("it could not be started: " + e.getMessage());
             throw e;
         }
-        enlistment.recordStart(savepoint);
-        work.recordStart(savepoint, nestedCommitCount());
     }
 
     /**
@@ -180,6 +179,7 @@ final class HeldTransaction {
 
     /** Completes the work successfully and keeps its changes in the held transaction. */
     void commitWork(HeldWork work) throws SQLException {
+        boolean kept = false;
         lockConnection(work);
         try {
             if (transaction.openBranch().hasEnded()) {
@@ -189,25 +189,27 @@ final class HeldTransaction {
             }
             Optional<SQLException> failure = transaction.openBranch().failure();
             if (failure.isPresent()) {
+                work.onRollback();
                 rollBackTo(work.savepoint());
                 throw failure.get();
             }
             savepoints.complete();
+            kept = true;
         } finally {
             unlockConnection();
-            conversationLock.release(work);
+            conversationLock.release(work, kept);
         }
-        conversationLock.countNestedCommit();
     }
 
     /** Rolls back the work and keeps all earlier changes. */
     void rollBackWork(HeldWork work) throws SQLException {
         lockConnection(work);
         try {
+            work.onRollback();
             rollBackTo(work.savepoint());
         } finally {
             unlockConnection();
-            conversationLock.release(work);
+            conversationLock.release(work, false);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.LocalTransactions;
@@ -34,6 +35,7 @@ public final class HeldWork extends LocalBranch {
     private @Nullable String savepoint;
     private int initialNestedCommits;
     private boolean appearsReadOnly = true;
+    private boolean rollsBackNext;
 
     /** {@code readOnly} is true if the application has declared this local transaction read-only. */
     HeldWork(BranchScope scope, BranchId id, HeldTransaction held, boolean readOnly) {
@@ -109,14 +111,13 @@ public final class HeldWork extends LocalBranch {
         if (traits.setsSessionState()) {
             held.markSessionModified();
         }
-        if (traits.rollsBackToSavepoint()) {
-            onRollback();
-        }
+        rollsBackNext |= traits.rollsBackToSavepoint();
     }
 
     /**
      * Called for a rollback to an earlier point, which also undoes nested work. Marks the global transaction
-     * rollback-only if any nested work has succeeded since this work began.
+     * rollback-only if any nested work has succeeded since this work began. Requires the connection, because
+     * nested work may still succeed during the wait for it.
      */
     public void onRollback() {
         if (held.nestedCommitCount() != initialNestedCommits) {
@@ -148,6 +149,10 @@ public final class HeldWork extends LocalBranch {
     @Override
     public void beforeStatement(Statement statement) throws SQLException {
         held.lockConnection(this);
+        if (rollsBackNext) {
+            rollsBackNext = false;
+            onRollback();
+        }
         super.beforeStatement(statement);
     }
 
@@ -182,13 +187,13 @@ public final class HeldWork extends LocalBranch {
             query = scope().branches().local().countsQueries() && appearsReadOnly && hasOnlyRead();
             held.commitWork(this);
         } catch (SQLException | RuntimeException e) {
-            onRollback();
             scope().branches()
                     .local()
                     .recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
             throw e;
         }
-        scope().branches().local().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
+        LocalWork work = scope().branches().local().awaitsRetry() ? LocalWorkResolver.current() : LocalWork.UNKNOWN;
+        scope().branches().local().recordJoin(id(), key().branch(), held.instance(), work);
         if (query) {
             scope().branches().local().recordQuery();
         }
@@ -210,7 +215,6 @@ public final class HeldWork extends LocalBranch {
         transaction().describeSelfConflict().ifPresent(scope()::setFailureHint);
         closeStatements();
         try {
-            onRollback();
             if (!held.hasEnded()) {
                 held.rollBackWork(this);
             }

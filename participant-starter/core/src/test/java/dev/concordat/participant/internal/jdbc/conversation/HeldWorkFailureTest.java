@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
@@ -16,8 +17,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how failed work in a held transaction affects the global transaction and the connection. */
 class HeldWorkFailureTest {
@@ -195,5 +199,40 @@ class HeldWorkFailureTest {
         work.afterStatement();
 
         verify(work.transaction().openBranch(), never()).afterStatement();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackNoticesANestedCallThatSucceedsWhileItWaits(boolean toSavepoint) throws Exception {
+        givenOpenTransaction();
+        HeldWork outer = fixture.begin(initiator);
+        BranchScope call = ConversationFixture.call("2");
+        HeldWork inner = fixture.begin(call);
+        FutureTask<Boolean> rollback = new FutureTask<>(() -> {
+            if (toSavepoint) {
+                outer.inspectSql("rollback to savepoint mine");
+                outer.beforeStatement(mock());
+                outer.afterStatement();
+            } else {
+                outer.rollBack();
+            }
+            return true;
+        });
+        Thread thread = new Thread(rollback);
+        thread.start();
+        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+        inner.commit();
+        call.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
+        rollback.get();
+
+        assertThat(reason(initiator)).isEqualTo("undone-inner-work");
+    }
+
+    @Test
+    void firstWorkThatWasRolledBackDoesNotVote() throws SQLException {
+        fixture.begin(initiator).rollBack();
+
+        assertThat(initiator.enlistments().prepareAll()).isEmpty();
     }
 }

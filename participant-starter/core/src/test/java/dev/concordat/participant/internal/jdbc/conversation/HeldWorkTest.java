@@ -80,11 +80,11 @@ class HeldWorkTest {
     @Test
     void rollbackToASavepointBeforeACallForcesAnAbort() throws SQLException {
         HeldWork outer = fixture.begin(initiator);
-        outer.inspectSql("rollback to savepoint mine");
+        execute(outer, "rollback to savepoint mine");
         assertThat(initiator.branches().rollbackCause()).isEmpty();
         keep(ConversationFixture.call("1"));
 
-        outer.inspectSql("rollback to savepoint mine");
+        execute(outer, "rollback to savepoint mine");
 
         assertThat(initiator.branches().rollbackCause()).isPresent();
     }
@@ -230,5 +230,11 @@ class HeldWorkTest {
         work.afterStatement();
 
         verify(work.transaction().openBranch()).afterStatement();
+    }
+
+    private static void execute(HeldWork work, String sql) throws SQLException {
+        work.inspectSql(sql);
+        work.beforeStatement(mock());
+        work.afterStatement();
     }
 }
