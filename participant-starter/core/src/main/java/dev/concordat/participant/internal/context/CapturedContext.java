@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.context;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,8 +33,7 @@ public final class CapturedContext {
 
     private final BranchScope scope;
     private final String callSite;
-    private final LocalTransactions.@Nullable LocalTransaction enclosingTransaction =
-            LocalTransactions.innermost().orElse(null);
+    private final Set<LocalTransactions.LocalTransaction> enclosingTransactions = EnclosingTransactions.withOwn();
     private final @Nullable CapturedContext parent = ThreadBinding.currentTask();
     private final AtomicReference<State> state = new AtomicReference<>(State.SUBMITTED);
     private volatile boolean participated;
@@ -80,12 +80,11 @@ public final class CapturedContext {
      * transaction.
      */
     public static boolean isSubmittedFrom(LocalTransactions.LocalTransaction local) {
-        for (CapturedContext context = ThreadBinding.currentTask(); context != null; context = context.parent) {
-            if (local.equals(context.enclosingTransaction)) {
-                return true;
-            }
-        }
-        return EnclosingTransactions.include(local);
+        return EnclosingTransactions.ofSubmitters().contains(local);
+    }
+
+    Set<LocalTransactions.LocalTransaction> enclosingTransactions() {
+        return enclosingTransactions;
     }
 
     /** Watches the task's future, to detect a cancellation before the task starts. */

@@ -1,45 +1,45 @@
 package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.internal.context.LocalTransactions.LocalTransaction;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local transactions in which a pipeline was subscribed. In a conversation, the pipeline's work nests in them, because they
- * may be waiting for it.
+ * The local transactions from which a task or pipeline was started, directly or through others. In a conversation, its work nests in
+ * them, because they may be waiting for it.
+ *
+ * @param received those of them that a library had bound to the capturing thread
  */
-public record EnclosingTransactions(List<LocalTransaction> all) {
+public record EnclosingTransactions(
+        Set<LocalTransaction> all, @Nullable Set<LocalTransaction> received) {
 
-    private static final ThreadLocal<@Nullable EnclosingTransactions> RECEIVED = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Set<LocalTransaction>> RECEIVED = new ThreadLocal<>();
 
-    /** Returns those that the current thread has received, and its own; null if there are none. */
+    /** Returns those of the current thread's work, and its own; null if there are none. */
     public static @Nullable EnclosingTransactions capture() {
-        EnclosingTransactions received = RECEIVED.get();
-        LocalTransaction own = ThreadBinding.propagatedScope() == null
-                ? null
-                : LocalTransactions.innermost().orElse(null);
-        if (own == null) {
-            return received;
+        Set<LocalTransaction> received = RECEIVED.get();
+        Set<LocalTransaction> all = ThreadBinding.propagatedScope() == null ? received : withOwn();
+        return all == null || all.isEmpty() ? null : new EnclosingTransactions(all, received);
+    }
+
+    static Set<LocalTransaction> withOwn() {
+        Set<LocalTransaction> all = ofSubmitters();
+        LocalTransactions.innermost().ifPresent(all::add);
+        return all;
+    }
+
+    static Set<LocalTransaction> ofSubmitters() {
+        Set<LocalTransaction> received = RECEIVED.get();
+        Set<LocalTransaction> all = received == null ? new HashSet<>() : new HashSet<>(received);
+        CapturedContext task = ThreadBinding.currentTask();
+        if (task != null) {
+            all.addAll(task.enclosingTransactions());
         }
-        List<LocalTransaction> all = new ArrayList<>(received == null ? List.of() : received.all);
-        all.add(own);
-        return new EnclosingTransactions(all);
+        return all;
     }
 
-    /** Binds them without the thread's own, so that restoring a captured value leaves nothing behind. */
-    public void bind() {
-        List<LocalTransaction> others = new ArrayList<>(all);
-        LocalTransactions.innermost().ifPresent(others::remove);
-        RECEIVED.set(others.isEmpty() ? null : new EnclosingTransactions(others));
-    }
-
-    public static void unbind() {
-        RECEIVED.remove();
-    }
-
-    static boolean include(LocalTransaction local) {
-        EnclosingTransactions received = RECEIVED.get();
-        return received != null && received.all.contains(local);
+    public static void bind(@Nullable Set<LocalTransaction> transactions) {
+        RECEIVED.set(transactions);
     }
 }

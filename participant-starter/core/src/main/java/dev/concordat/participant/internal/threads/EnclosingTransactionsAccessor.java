@@ -19,11 +19,16 @@ public final class EnclosingTransactionsAccessor implements ThreadLocalAccessor<
 
     @Override
     public void setValue(EnclosingTransactions value) {
-        value.bind();
+        EnclosingTransactions.bind(value.all());
     }
 
     @Override
     public void setValue() {
-        EnclosingTransactions.unbind();
+        EnclosingTransactions.bind(null);
+    }
+
+    @Override
+    public void restore(EnclosingTransactions previous) {
+        EnclosingTransactions.bind(previous.received());
     }
 }

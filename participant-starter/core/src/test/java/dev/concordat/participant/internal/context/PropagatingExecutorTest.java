@@ -11,6 +11,7 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
@@ -130,7 +131,16 @@ class PropagatingExecutorTest {
         BranchScope.Binding second = extra.begin();
         assertThat(CapturedContext.isSubmittedFrom(localTransaction)).isTrue();
         assertThat(CapturedContext.isSubmittedFrom(another)).isFalse();
+        EnclosingTransactions pipeline = Objects.requireNonNull(EnclosingTransactions.capture());
         second.close();
+
+        EnclosingTransactions.bind(pipeline.all());
+        CapturedContext fromPipeline = CapturedContext.capture().orElseThrow();
+        EnclosingTransactions.bind(pipeline.received());
+        assertThat(CapturedContext.isSubmittedFrom(localTransaction)).isFalse();
+        try (BranchScope.Binding third = fromPipeline.begin()) {
+            assertThat(CapturedContext.isSubmittedFrom(localTransaction)).isTrue();
+        }
     }
 
     private static TransactionExecution local() {
