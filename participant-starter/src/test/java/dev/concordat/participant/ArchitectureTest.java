@@ -223,6 +223,9 @@ class ArchitectureTest {
                     "web"))
             .or()
             .resideInAnyPackage(BASE, BASE + ".propagation", BASE + ".spi")
+            // It only skips JDBC's frames on a stack.
+            .and()
+            .doNotHaveSimpleName("JdbcCallers")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.springframework.jdbc..", INTERNAL + "jdbc..")

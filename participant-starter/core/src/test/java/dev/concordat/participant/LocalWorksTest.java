@@ -3,9 +3,18 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 class LocalWorksTest {
@@ -42,6 +51,49 @@ class LocalWorksTest {
         begin("com.example.Accounts.debit");
 
         assertThat(LocalWorkResolver.current().definition()).isEqualTo("com.example.Accounts.debit");
+    }
+
+    interface Accounts {
+        LocalWork save(String name);
+
+        LocalWork save(int id);
+    }
+
+    @Test
+    void overloadIsNotARetry() {
+        begin("com.example.Accounts.save");
+        Accounts accounts =
+                ProxyFactory.getProxy(Accounts.class, (MethodInterceptor) call -> LocalWorkResolver.current());
+
+        assertThat(accounts.save("a")).isEqualTo(accounts.save("b")).isNotEqualTo(accounts.save(1));
+    }
+
+    /** A connection wrapper of an unknown library. */
+    private static final class Spy implements InvocationHandler {
+        private final IndependentPackages library = new IndependentPackages(List.of(Library.class.getName()));
+
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) {
+            return method.getName().equals("isReadOnly")
+                    ? library.isCaller()
+                    : LocalWorkResolver.current().definition();
+        }
+    }
+
+    private record Library(Connection connection) {
+        boolean isRecognized() throws SQLException {
+            return connection.isReadOnly();
+        }
+    }
+
+    @Test
+    void connectionWrapperHidesNeitherTheCallSiteNorAnIndependentLibrary() throws SQLException {
+        Connection connection = (Connection)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, new Spy());
+
+        assertThat(connection.getSchema()).contains("connectionWrapperHides");
+        assertThat(connection.isReadOnly()).isFalse();
+        assertThat(new Library(connection).isRecognized()).isTrue();
     }
 
     private static void begin(String name) {

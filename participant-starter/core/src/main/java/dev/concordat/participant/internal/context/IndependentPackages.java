@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.context;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.transaction.TransactionManager;
@@ -62,7 +63,6 @@ public final class IndependentPackages {
     private static final int MAX_FRAMES = 64;
 
     private final List<String> packages;
-    private final StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
     private final ClassValue<Boolean> frameworkClasses = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -103,7 +103,7 @@ public final class IndependentPackages {
 
     /** Whether the nearest caller outside the data access frameworks is listed. */
     public boolean isCaller() {
-        return isNearestCallerIn(frameworkClasses::get, packages);
+        return isNearestCallerIn(packages);
     }
 
     /**
@@ -111,23 +111,18 @@ public final class IndependentPackages {
      * manager or template, which need not be beans.
      */
     public boolean acquiresConnectionFrom(Class<?> source) {
-        return isNearestCallerIn(
-                        type -> type == IndependentPackages.class
-                                || source.isAssignableFrom(type)
-                                || TransactionManager.class.isAssignableFrom(type)
-                                || TransactionOperations.class.isAssignableFrom(type),
-                        packages)
-                || (SHEDLOCK_PRESENT && isNearestCallerIn(frameworkClasses::get, List.of(SHEDLOCK)));
+        Predicate<Class<?>> beginsTransactions = type ->
+                TransactionManager.class.isAssignableFrom(type) || TransactionOperations.class.isAssignableFrom(type);
+        return (!packages.isEmpty() && isIn(packages, JdbcCallers.nearest(source, beginsTransactions, MAX_FRAMES)))
+                || (SHEDLOCK_PRESENT && isNearestCallerIn(List.of(SHEDLOCK)));
     }
 
-    private boolean isNearestCallerIn(Predicate<Class<?>> skipped, List<String> names) {
-        return !names.isEmpty()
-                && stack.walk(frames -> frames.limit(MAX_FRAMES)
-                        .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
-                        .filter(skipped.negate())
-                        .findFirst()
-                        .filter(type -> isIn(names, type.getName()))
-                        .isPresent());
+    private boolean isNearestCallerIn(List<String> names) {
+        return !names.isEmpty() && isIn(names, JdbcCallers.nearest(frameworkClasses::get, MAX_FRAMES));
+    }
+
+    private static boolean isIn(List<String> prefixes, Optional<StackWalker.StackFrame> caller) {
+        return caller.isPresent() && isIn(prefixes, caller.get().getClassName());
     }
 
     private static boolean isIn(List<String> prefixes, String name) {

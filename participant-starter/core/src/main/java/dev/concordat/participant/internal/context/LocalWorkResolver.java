@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.context;
 import dev.concordat.participant.internal.branch.LocalWork;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.aop.SpringProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -18,7 +20,9 @@ public final class LocalWorkResolver {
             "org.springframework.",
             "org.hibernate.",
             "org.jooq.",
-            "com.zaxxer.hikari.",
+            "org.jdbi.",
+            "org.apache.ibatis.",
+            "org.mybatis.",
             "io.github.resilience4j.",
             "java.",
             "jdk.",
@@ -28,7 +32,7 @@ public final class LocalWorkResolver {
             "org.springframework.core.retry.",
             "org.springframework.retry.",
             "io.github.resilience4j.retry.",
-            "dev.failsafe.");
+            "dev.failsafe.internal.RetryPolicyExecutor");
 
     private static final ScopedLocal<Boolean> TOLERATED = new ScopedLocal<>();
 
@@ -76,7 +80,21 @@ public final class LocalWorkResolver {
      * would otherwise be ambiguous.
      */
     private static String qualify(String name) {
-        return isFrameworkClass(name) ? name + " at " + caller(true) : name;
+        return isFrameworkClass(name) ? name + " at " + caller(true) : name + parametersOf(name);
+    }
+
+    /** Overloads share Spring's name of a transaction, so their parameters are read from the frame of the proxy. */
+    private static String parametersOf(String name) {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.filter(frame -> SpringProxy.class.isAssignableFrom(frame.getDeclaringClass())
+                                && name.endsWith("." + frame.getMethodName()))
+                        .findFirst())
+                .filter(frame -> Stream.of(frame.getDeclaringClass().getDeclaredMethods())
+                                .filter(method -> method.getName().equals(frame.getMethodName()))
+                                .count()
+                        > 1)
+                .map(frame -> frame.getMethodType().toString())
+                .orElse("");
     }
 
     /**
@@ -85,22 +103,14 @@ public final class LocalWorkResolver {
      * different lines of one method.
      */
     private static String caller(boolean byTemplate) {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.filter(frame -> !isFrameworkClass(frame.getClassName()))
-                        .findFirst())
+        return JdbcCallers.nearest(type -> isFrameworkClass(type.getName()), Integer.MAX_VALUE)
                 .map(frame -> frame.getClassName() + "." + frame.getMethodName()
                         + (byTemplate ? ":" + frame.getLineNumber() : ""))
                 .orElse("");
     }
 
-    /** Avoids a stream, because it runs for each stack frame of every local transaction. */
     private static boolean isFrameworkClass(String type) {
-        for (String prefix : FRAMEWORK_PACKAGES) {
-            if (type.startsWith(prefix)) {
-                return true;
-            }
-        }
-        return false;
+        return FRAMEWORK_PACKAGES.stream().anyMatch(type::startsWith);
     }
 
     /**
