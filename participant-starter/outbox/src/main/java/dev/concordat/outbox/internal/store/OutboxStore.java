@@ -1,10 +1,11 @@
 package dev.concordat.outbox.internal.store;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -61,7 +62,7 @@ public final class OutboxStore {
 
     /** The name is qualified, because a connection that is shared with the application may have switched its schema. */
     private FenceTable locateFence() {
-        return jdbc()
+        return IndependentJdbc.of(dataSource)
                 .query(
                         table().dialect().findTable(),
                         (row, number) -> new FenceTable(row.getString(1)),
@@ -96,9 +97,8 @@ public final class OutboxStore {
 
     /** A relay keeps its connection while a broker is slow, so it must not use up those that finish branches. */
     private synchronized void addConnectionFor(String channel) throws SQLException {
-        if (relayedChannels.add(channel) && dataSource.isWrapperFor(HikariDataSource.class)) {
-            HikariDataSource pool = dataSource.unwrap(HikariDataSource.class);
-            pool.setMaximumPoolSize(pool.getMaximumPoolSize() + 1);
+        if (relayedChannels.add(channel) && dataSource.isWrapperFor(DedicatedPool.class)) {
+            dataSource.unwrap(DedicatedPool.class).grow();
         }
     }
 

@@ -57,4 +57,9 @@ final class DedicatedHikariPool extends HikariDataSource implements DedicatedPoo
             started.softEvictConnections();
         }
     }
+
+    @Override
+    public synchronized void grow() {
+        setMaximumPoolSize(getMaximumPoolSize() + 1);
+    }
 }

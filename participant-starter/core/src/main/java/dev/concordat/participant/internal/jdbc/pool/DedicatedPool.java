@@ -33,6 +33,9 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
     /** Retires the connections as they become idle. */
     void reconnect();
 
+    /** Allows one more connection. */
+    void grow();
+
     @Override
     void close();
 

@@ -90,6 +90,11 @@ final class SimplePool extends AbstractDataSource implements DedicatedPool {
     }
 
     @Override
+    public void grow() {
+        permits.release();
+    }
+
+    @Override
     public void reconnect() {
         nextGeneration().forEach(JdbcUtils::closeConnection);
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** Tests the starter's own pools. */
 class DedicatedPoolTest {
@@ -43,6 +44,8 @@ class DedicatedPoolTest {
 
             try (Connection connection = request.get()) {
                 assertThat(connection.isClosed()).isFalse();
+                new DelegatingDataSource(pool).unwrap(DedicatedPool.class).grow();
+                connectInTransaction(pool).close();
             }
         }
     }
