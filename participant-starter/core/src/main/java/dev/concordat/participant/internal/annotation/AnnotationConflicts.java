@@ -14,8 +14,10 @@ import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
@@ -44,6 +46,15 @@ final class AnnotationConflicts {
             addFailureOf(location, () -> KeyExpression.parse(annotation, method, type));
             addFailureOf(location, () -> LockExpressions.parse(method, annotation.locks()));
             addFailureOf(location, () -> ResumeExpression.parse(method, annotation.resume()));
+            // The expressions of a class need not fit its setters, or other methods that no caller uses.
+            if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransactional.class)) {
+                ExpressionNames names = new ExpressionNames(AopUtils.getMostSpecificMethod(method, type), type);
+                Stream.concat(
+                                Stream.of(annotation.locks()),
+                                Stream.of(annotation.idempotencyKey(), annotation.resume()))
+                        .filter(text -> !text.isEmpty())
+                        .forEach(text -> addFailureOf(location, () -> names.check(text)));
+            }
             if (OptionRules.action(annotation.propagation(), CallerState.NONE) != CallPlan.Action.RUN_WITHOUT) {
                 addFailureOf(location, () -> LazyResults.rejectIfLazy(method));
             }

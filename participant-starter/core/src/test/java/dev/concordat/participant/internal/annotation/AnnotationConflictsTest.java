@@ -48,6 +48,11 @@ class AnnotationConflictsTest {
 
         @GlobalTransactional(idempotencyKey = "#id", locks = "'a'", timeout = "1s", propagation = Propagation.NEVER)
         void threeConflicts();
+
+        @GlobalTransactional(
+                idempotencyKey = "#typo",
+                locks = {"customer", "'a' + #p1.id"})
+        void misspelt(String id);
     }
 
     @GlobalTransactional(locks = "'a'", propagation = Propagation.NEVER)
@@ -72,7 +77,16 @@ class AnnotationConflictsTest {
         }
 
         @GlobalTransactional(saga = true, idempotencyKey = "#id", locks = "'a'", timeout = "7d")
-        public void saga() {}
+        public void saga(String id) {}
+
+        public String getChannel() {
+            return "web";
+        }
+
+        @GlobalTransactional(
+                idempotencyKey = "#absent ?: #a0[0]",
+                locks = {"channel", "#ids.![#root.channel + #this + empty]"})
+        public void expressions(String[] ids) {}
 
         @GlobalTransactional(snapshot = "bank", propagation = Propagation.MANDATORY)
         public void joiningRead() {}
@@ -89,6 +103,9 @@ class AnnotationConflictsTest {
         "joiningResume, cannot join",
         "joiningConversation, 'ignores [timeout, prepare]'",
         "reactive, returns a Mono",
+        "misspelt, #typo is no parameter",
+        "misspelt, #p1 is no parameter",
+        "misspelt, customer is no property",
         "malformed, The idempotency key of",
         "malformed, The locks of",
         "malformed, The saga id of",
