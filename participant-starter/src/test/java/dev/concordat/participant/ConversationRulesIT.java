@@ -25,6 +25,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -78,6 +81,10 @@ class ConversationRulesIT {
             notes.read();
         }
 
+        public void readWithoutTransaction() {
+            notes.read();
+        }
+
         @Transactional(timeout = 1)
         public void hurried(String text) {
             jdbc.update("insert into note (text) values (?)", text);
@@ -110,6 +117,7 @@ class ConversationRulesIT {
             switch (rule) {
                 case "audited" -> rules.withIndependentAudit(text);
                 case "looking" -> rules.looking();
+                case "bare" -> rules.readWithoutTransaction();
                 case "reading" -> rules.onlyReading(text);
                 case "hurried" -> rules.hurried(text);
                 case "violating" -> rules.violatingLater(text);
@@ -166,6 +174,19 @@ class ConversationRulesIT {
 
         assertThat(refused.statusCode()).isEqualTo(500);
         assertThat(bank.notes()).containsExactly("a", "c");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void readWithoutALocalTransactionWarnsThatItMissesEarlierWrites(CapturedOutput output) throws Exception {
+        call("/rules/bare/-", "2");
+        call("/write/a", "1");
+        assertThat(output).doesNotContain("does not see the writes");
+
+        call("/rules/bare/-", "3");
+        order(bank, "abort");
+
+        assertThat(output).contains("does not see the writes");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.lang.CheckReturnValue;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -114,6 +115,7 @@ public final class GlobalTransactionContext {
      * Returns a task that runs outside any global transaction, on any thread. This gives up atomicity: its writes stay
      * if the transaction aborts.
      */
+    @CheckReturnValue
     public static Runnable outside(Runnable work) {
         return () -> {
             Runnable resume = suspend();
@@ -126,6 +128,7 @@ public final class GlobalTransactionContext {
     }
 
     /** Wraps a callable like {@link #outside(Runnable)}. */
+    @CheckReturnValue
     public static <T extends @Nullable Object> Callable<T> outside(Callable<T> work) {
         return () -> {
             Runnable resume = suspend();

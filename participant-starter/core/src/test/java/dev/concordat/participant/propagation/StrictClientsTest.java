@@ -39,8 +39,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.client.RestClient;
 
@@ -188,5 +191,14 @@ class StrictClientsTest {
 
         assertThat(failure.join()).hasMessageContaining("rejects the WebSocket");
         assertThat(server.requests).isEmpty();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void rejectionIsAlsoLoggedForAFutureThatIsNeverRead(CapturedOutput output) {
+        ContextlessWork work = new ContextlessWork(StrictMode.ON, true, new CallSites(List.of()));
+
+        assertThatThrownBy(() -> work.report("a write", null)).hasMessageContaining("rejects a write");
+        assertThat(output).contains("Rejected the work of a task");
     }
 }

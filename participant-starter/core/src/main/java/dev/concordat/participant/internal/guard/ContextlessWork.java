@@ -101,33 +101,41 @@ public final class ContextlessWork {
         return true;
     }
 
-    /** Throws in strict mode, and otherwise logs the call site once. */
+    /** Logs the call site once, and throws in strict mode. That exception may end in a future that is never read. */
     public void report(String work, @Nullable Throwable cause) {
         count.increment();
         String site = sites.find();
         String thread = Thread.currentThread().getName();
-        mode.warnOrFail(
-                () -> {
-                    if (warned.putIfAbsent(site, true)) {
-                        LOG.warn(
-                                "A task without a transaction context ran while a global transaction was open. If that"
-                                        + " transaction submitted it, its work is not atomic. " + REMEDY
-                                        + ". concordat.strict=true rejects such work, work={}, at={}, thread={}",
-                                work,
-                                site,
-                                thread);
-                    }
-                },
-                () -> {
-                    IllegalTransactionStateException rejected = new IllegalTransactionStateException(
-                            "concordat.strict=true rejects " + work + " at " + site + ", because thread '" + thread
-                                    + "' runs a task without a transaction context, which an abort could not undo. "
-                                    + REMEDY);
-                    if (cause != null) {
-                        rejected.addSuppressed(cause);
-                    }
-                    return rejected;
-                });
+        if (warned.putIfAbsent(site, true)) {
+            warn(work, site, thread);
+        }
+        if (isStrict()) {
+            IllegalTransactionStateException rejected = new IllegalTransactionStateException(
+                    "concordat.strict=true rejects " + work + " at " + site + ", because thread '" + thread
+                            + "' runs a task without a transaction context, which an abort could not undo. " + REMEDY);
+            if (cause != null) {
+                rejected.addSuppressed(cause);
+            }
+            throw rejected;
+        }
+    }
+
+    private void warn(String work, String site, String thread) {
+        if (isStrict()) {
+            LOG.warn(
+                    "Rejected the work of a task that has no transaction context, work={}, at={}, thread={}",
+                    work,
+                    site,
+                    thread);
+        } else {
+            LOG.warn(
+                    "A task without a transaction context ran while a global transaction was open. If that"
+                            + " transaction submitted it, its work is not atomic. " + REMEDY
+                            + ". concordat.strict=true rejects such work, work={}, at={}, thread={}",
+                    work,
+                    site,
+                    thread);
+        }
     }
 
     /** Returns how many writes and calls were logged or rejected. */

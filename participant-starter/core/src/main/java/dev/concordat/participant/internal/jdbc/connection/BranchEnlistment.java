@@ -84,6 +84,13 @@ public final class BranchEnlistment {
         return scope.prepareMode() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
     }
 
+    /** Whether this instance holds a local transaction of the scope open. */
+    boolean holds(BranchScope scope) {
+        return mayHold(scope)
+                && databases.get().all().stream()
+                        .anyMatch(database -> database.resource().held().holds(scope.transaction()));
+    }
+
     /**
      * Opens a branch on the application's {@code connection}, unless it joins a held transaction, which has its own.
      */

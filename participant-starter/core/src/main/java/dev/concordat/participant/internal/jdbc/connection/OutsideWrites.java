@@ -106,6 +106,16 @@ public final class OutsideWrites {
         }
     }
 
+    /** Called before an auto-commit statement whose global transaction holds another connection open. */
+    void onStatementOutsideConversation() {
+        String site = sites.find();
+        if (warned.putIfAbsent("conversation " + site, true)) {
+            LOG.warn(
+                    "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), at={}",
+                    site);
+        }
+    }
+
     private void warn(String site) {
         if (warned.putIfAbsent(site, true)) {
             LOG.warn(

@@ -81,6 +81,9 @@ final class UnenlistedWork {
             return;
         }
         autoCommitScope = scope;
+        if (sql != null && enlistment.holds(scope)) {
+            enlistment.outsideWrites().onStatementOutsideConversation();
+        }
         if (enlistment.blocksAutoCommitWrites()) {
             if (sql != null) {
                 guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
