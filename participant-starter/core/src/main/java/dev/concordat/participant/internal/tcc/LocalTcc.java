@@ -3,9 +3,9 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.TccCalls;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.lang.reflect.Method;
-import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.Objects;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +16,13 @@ import org.springframework.transaction.support.DefaultTransactionDefinition;
 /** Runs a try outside any global transaction. Its success is the decision, so confirm follows in the same local transaction. */
 final class LocalTcc {
 
-    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final TransactionIds IDS = new TransactionIds(Clock.systemUTC());
 
     private LocalTcc() {}
 
     static @Nullable Object run(TccMethod method, PlatformTransactionManager manager, MethodInvocation call)
             throws Throwable {
-        byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        RANDOM.nextBytes(random);
-        BranchKey key =
-                new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId("local"), null);
+        BranchKey key = new BranchKey(IDS.next(), new BranchId("local"), null);
         Object bean = Objects.requireNonNull(call.getThis());
         DefaultTransactionDefinition definition = new DefaultTransactionDefinition(method.attribute());
         definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRED);

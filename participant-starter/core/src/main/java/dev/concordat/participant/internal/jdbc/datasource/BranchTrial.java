@@ -20,14 +20,14 @@ import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -57,14 +57,11 @@ final class BranchTrial implements OpenBranch.VoteContext {
 
     /** {@code application} opens a connection as the application gets it, through its wrappers. */
     BranchTrial(DatabaseEntry entry, Login.Connector application) {
-        byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        ThreadLocalRandom.current().nextBytes(random);
         this.entry = entry;
         this.application = application;
         this.store = entry.database().resource().branches().store();
         this.owner = entry.database().resource().owner();
-        BranchKey key =
-                owner.key(owner.cluster(), TransactionId.of(System.currentTimeMillis(), random), new BranchId("trial"));
+        BranchKey key = owner.key(owner.cluster(), new TransactionIds(Clock.systemUTC()).next(), new BranchId("trial"));
         this.gid = new Gid(owner, key, BRANCH_TIMEOUT);
     }
 

@@ -5,12 +5,12 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.concurrent.ThreadLocalRandom;
+import java.time.Clock;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
@@ -23,6 +23,7 @@ import org.springframework.jdbc.core.JdbcOperations;
 final class ReplicationBarrier {
 
     private static final int TIMEOUT_SECONDS = 2;
+    private static final TransactionIds IDS = new TransactionIds(Clock.systemUTC());
     private static final String WARNING_CLASS = "01";
     private static final String STANDBYS = "select pg_catalog.current_setting('synchronous_standby_names')";
 
@@ -39,15 +40,10 @@ final class ReplicationBarrier {
         if (jdbc.query(STANDBYS, (row, number) -> row.getString(1)).stream().allMatch(String::isBlank)) {
             return true;
         }
-        String sql = "savepoint concordat_barrier; " + fence.get().insertWork(owner, unusedKey())
+        BranchKey newKey = new BranchKey(IDS.next(), new BranchId("barrier"), null);
+        String sql = "savepoint concordat_barrier; " + fence.get().insertWork(owner, newKey)
                 + "; rollback to savepoint concordat_barrier; commit";
         return Boolean.TRUE.equals(jdbc.execute((ConnectionCallback<Boolean>) connection -> commit(connection, sql)));
-    }
-
-    private static BranchKey unusedKey() {
-        byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        ThreadLocalRandom.current().nextBytes(random);
-        return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId("barrier"), null);
     }
 
     private static boolean commit(Connection connection, String sql) throws SQLException {
