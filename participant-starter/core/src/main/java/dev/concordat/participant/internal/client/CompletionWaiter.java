@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.TransactionId;
@@ -10,6 +11,7 @@ import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,7 @@ final class CompletionWaiter {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompletionWaiter.class);
     private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Map<String, String> AWAIT_HEADERS = Map.of(AwaitHeader.NAME, AwaitHeader.COMPLETION);
 
     private final Json json = Json.wire();
     private final CoordinatorTransport transport;
@@ -40,8 +43,9 @@ final class CompletionWaiter {
             for (Duration remaining = limit;
                     remaining.toMillis() > 0;
                     remaining = Duration.ofNanos(deadline - System.nanoTime())) {
-                RequestResult reply =
-                        transport.awaitBranches(attempt, DecisionClient.path(transaction, "commit"), body, remaining);
+                // Not hedged, because a node that waits for branches is expected to be slow.
+                RequestResult reply = transport.sendAndWait(
+                        attempt, "POST", DecisionClient.path(transaction, "commit"), AWAIT_HEADERS, body, remaining);
                 if (!(CommitReply.of(reply, ResponseBodies::decision) instanceof CommitReply.Committed committed)) {
                     LOG.debug(
                             "Could not determine whether a commit is complete, transaction={}, reply={}",

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.HedgeBudget;
 import dev.concordat.participant.internal.request.RequestResult;
-import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.LeaderHeader;
 import java.io.IOException;
@@ -32,8 +31,6 @@ public final class CoordinatorTransport {
 
     /** Without this user agent, coordinators assume an older starter that knows only the old problem types. */
     private static final String USER_AGENT = "concordat-starter";
-
-    private static final Map<String, String> AWAIT_HEADERS = Map.of(AwaitHeader.NAME, AwaitHeader.COMPLETION);
 
     private final CoordinatorSettings settings;
     private final NodeConnections connections;
@@ -201,17 +198,6 @@ public final class CoordinatorTransport {
                                             new CommitBatcher.SingleRequest(body.length(), timeout, sendUnbatched));
                 },
                 requestBudget);
-    }
-
-    /**
-     * Posts an already decided commit once, and returns any response. The request is not hedged, because a node that
-     * waits for branches is expected to be slow.
-     *
-     * @param nodeOffset 0 for the preferred node, 1 for the next
-     * @throws InterruptedException if the thread was interrupted
-     */
-    RequestResult awaitBranches(int nodeOffset, String path, String body, Duration limit) throws InterruptedException {
-        return sendAndWait(nodeOffset, "POST", path, AWAIT_HEADERS, body, limit);
     }
 
     /** Sends a request that may take long to one node, once. An interrupt closes its connection. */

@@ -120,19 +120,13 @@ public final class LockClient {
 
     /** A cancelled task must still be able to release its lock. */
     private Reply sendUninterruptibly(String method, String path, @Nullable String body) {
-        boolean interrupted = Thread.interrupted();
-        try {
+        return LockThreads.uninterruptibly(() -> {
             RequestResult result = transport.send(method, path, body, BUDGET);
-            while (!(result instanceof RequestResult.Responded) && Thread.interrupted()) {
-                interrupted = true;
-                result = transport.send(method, path, body, BUDGET);
+            if (!(result instanceof RequestResult.Responded) && Thread.interrupted()) {
+                throw new InterruptedException();
             }
             return reply(result);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        });
     }
 
     /**

@@ -51,7 +51,7 @@ public final class ClusterRecovery {
         this.factory = cluster -> new InDoubtResolver(participant, resource, cluster, phaseTwo, grace);
     }
 
-    /** Sets the listeners of {@link InDoubtResolver#onLate} and {@link InDoubtResolver#onFinished}, before the first round. */
+    /** Sets the listeners of {@link InDoubtResolver#run(List, Runnable, Runnable)}, before the first round. */
     public void setListeners(Consumer<Cluster> late, Consumer<Cluster> finished) {
         onLate = late;
         onFinished = finished;
@@ -62,30 +62,24 @@ public final class ClusterRecovery {
         List<RecoveryPlan.WaitingBranch> inDoubt = InDoubtResolver.listInDoubt(resource);
         reportUnconfigured(inDoubt);
         for (Cluster cluster : clusters.all()) {
-            Lane lane = lanes.computeIfAbsent(cluster.id(), id -> lane(cluster));
+            Lane lane =
+                    lanes.computeIfAbsent(cluster.id(), id -> new Lane(factory.apply(cluster), new AtomicBoolean()));
             if (!lane.busy().compareAndSet(false, true)) {
                 continue;
             }
             if (clusters.hasMultiple() && inDoubt.stream().anyMatch(branch -> cluster.owns(branch.branch()))) {
                 DaemonThreads.start(
                         "concordat-recovery-" + cluster.id(),
-                        () -> BackgroundWork.runSafely("resolve branches in doubt", () -> run(lane, inDoubt)));
+                        () -> BackgroundWork.runSafely("resolve branches in doubt", () -> run(cluster, lane, inDoubt)));
             } else {
-                run(lane, inDoubt);
+                run(cluster, lane, inDoubt);
             }
         }
     }
 
-    private Lane lane(Cluster cluster) {
-        InDoubtResolver resolver = factory.apply(cluster);
-        resolver.onLate(() -> onLate.accept(cluster));
-        resolver.onFinished(() -> onFinished.accept(cluster));
-        return new Lane(resolver, new AtomicBoolean());
-    }
-
-    private static void run(Lane lane, List<RecoveryPlan.WaitingBranch> inDoubt) {
+    private void run(Cluster cluster, Lane lane, List<RecoveryPlan.WaitingBranch> inDoubt) {
         try {
-            lane.resolver().run(inDoubt);
+            lane.resolver().run(inDoubt, () -> onLate.accept(cluster), () -> onFinished.accept(cluster));
         } finally {
             lane.busy().set(false);
         }

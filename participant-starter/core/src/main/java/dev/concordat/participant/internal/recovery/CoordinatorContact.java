@@ -15,7 +15,7 @@ public final class CoordinatorContact {
 
     private final Duration outageTimeout;
     private final Map<String, ClusterContact> contacts = new ConcurrentHashMap<>();
-    private volatile @Nullable Consumer<OwningCluster> renewal;
+    private volatile Consumer<OwningCluster> renewal = cluster -> {};
 
     /**
      * Creates a tracker that admits branches until a renewal shows otherwise.
@@ -42,12 +42,7 @@ public final class CoordinatorContact {
 
     private ClusterContact create(OwningCluster cluster) {
         ClusterContact contact = new ClusterContact(outageTimeout);
-        contact.setInitialRegistration(() -> {
-            Consumer<OwningCluster> current = renewal;
-            if (current != null) {
-                current.accept(cluster);
-            }
-        });
+        contact.setInitialRegistration(() -> renewal.accept(cluster));
         return contact;
     }
 

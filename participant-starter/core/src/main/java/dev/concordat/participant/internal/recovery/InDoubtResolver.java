@@ -33,8 +33,6 @@ public final class InDoubtResolver {
     private final RecoveryPlan.Limits limits;
     private final InDoubtAges waitingSince = new InDoubtAges();
     private final StepBackOff steps = new StepBackOff(System::nanoTime);
-    private Runnable onFinished = () -> {};
-    private Runnable onLate = () -> {};
 
     /**
      * Creates a resolver for branches that have waited at least {@code grace}. Younger ones are expected to receive
@@ -49,19 +47,9 @@ public final class InDoubtResolver {
         this.limits = new RecoveryPlan.Limits(grace, Limits.MAX_INQUIRIES);
     }
 
-    /** Sets a listener that runs when a branch was finished by inquiry, because its order had not arrived. */
-    public void onFinished(Runnable listener) {
-        onFinished = listener;
-    }
-
-    /** Sets a listener that runs in each round in which a branch has waited longer than most orders take. */
-    public void onLate(Runnable listener) {
-        onLate = listener;
-    }
-
     /** Runs one round over all in-doubt branches. */
     public void run() {
-        run(listInDoubt(resource));
+        run(listInDoubt(resource), () -> {}, () -> {});
     }
 
     static List<RecoveryPlan.WaitingBranch> listInDoubt(ResourceRouter resource) {
@@ -70,8 +58,13 @@ public final class InDoubtResolver {
                 .toList();
     }
 
-    /** Runs one round over this cluster's branches among those found. */
-    void run(List<RecoveryPlan.WaitingBranch> inDoubt) {
+    /**
+     * Runs one round over this cluster's branches among those found.
+     *
+     * @param onLate runs if a branch has waited longer than most orders take
+     * @param onFinished runs when a branch was finished by inquiry, because its order had not arrived
+     */
+    void run(List<RecoveryPlan.WaitingBranch> inDoubt, Runnable onLate, Runnable onFinished) {
         if (!cluster.isConfirmed()) {
             return;
         }
@@ -90,16 +83,16 @@ public final class InDoubtResolver {
                 limits);
         Step step = plan.start();
         while (!(step instanceof Step.Done)) {
-            step = next(plan, step);
+            step = next(plan, step, onFinished);
         }
     }
 
-    private Step next(RecoveryPlan plan, Step step) {
+    private Step next(RecoveryPlan plan, Step step, Runnable onFinished) {
         if (step instanceof Step.Inquire inquiry) {
             return inquire(plan, inquiry);
         }
         if (step instanceof Step.Execute execution) {
-            return execute(plan, execution);
+            return execute(plan, execution, onFinished);
         }
         throw new IllegalStateException("no such step: " + step);
     }
@@ -115,7 +108,7 @@ public final class InDoubtResolver {
         return plan.onResponse(response.get().outcomes());
     }
 
-    private Step execute(RecoveryPlan plan, Step.Execute execution) {
+    private Step execute(RecoveryPlan plan, Step.Execute execution, Runnable onFinished) {
         LOG.info("Finishing branches in doubt, order={}, branches={}", execution.order(), execution.branches());
         phaseTwo.execute(execution.order(), execution.branches());
         onFinished.run();

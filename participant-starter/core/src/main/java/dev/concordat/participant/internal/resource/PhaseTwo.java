@@ -6,11 +6,9 @@ import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -95,19 +93,17 @@ public final class PhaseTwo implements AutoCloseable {
     private Map<BranchKey, OrderResult> run(
             Order order, Collection<BranchKey> branches, Function<BranchKey, OrderResult> work, Duration timeout) {
         Map<BranchKey, FutureTask<OrderResult>> tasks = new LinkedHashMap<>();
-        List<FutureTask<OrderResult>> rejected = new ArrayList<>();
         for (BranchKey branch : branches) {
             tasks.computeIfAbsent(branch, key -> {
                 FutureTask<OrderResult> task = new FutureTask<>(() -> work.apply(key));
                 try {
                     lanes.computeIfAbsent(router.lane(key), this::createPool).execute(task);
                 } catch (RejectedExecutionException e) {
-                    rejected.add(task);
+                    task.cancel(false);
                 }
                 return task;
             });
         }
-        rejected.forEach(task -> task.cancel(false));
         long deadline = System.nanoTime() + timeout.toNanos();
         Map<BranchKey, OrderResult> results = new LinkedHashMap<>();
         tasks.forEach((branch, task) ->

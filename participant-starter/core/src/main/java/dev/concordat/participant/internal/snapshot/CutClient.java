@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.snapshot;
 
+import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorTransport;
 import dev.concordat.participant.internal.client.ResponseBodies;
@@ -30,16 +31,6 @@ final class CutClient {
     private final Json json = Json.wire();
     private final CoordinatorTransport transport;
 
-    /** The coordinators rejected a request or did not respond. */
-    static final class CutException extends Exception {
-
-        private static final long serialVersionUID = 1L;
-
-        CutException(String message) {
-            super(message);
-        }
-    }
-
     /** A closed gate. */
     record Gate(String path, GateView view) {}
 
@@ -48,7 +39,7 @@ final class CutClient {
     }
 
     /** Takes a cut. One whose response is lost stays open until its timeout. */
-    CutView take(CutRequest request) throws CutException, InterruptedException {
+    CutView take(CutRequest request) throws InterruptedException {
         return read(sendQueued("POST", () -> CutRequest.PATH, request).result(), CutView.class);
     }
 
@@ -58,7 +49,7 @@ final class CutClient {
     }
 
     /** Holds back this cluster's commits. Each attempt uses a new id, so that no gate is closed twice. */
-    Gate closeGate(List<String> participants) throws CutException, InterruptedException {
+    Gate closeGate(List<String> participants) throws InterruptedException {
         SentRequest sentRequest =
                 sendQueued("PUT", () -> GateRequest.PATH + "/" + UUID.randomUUID(), new GateRequest(participants));
         return new Gate(sentRequest.path(), read(sentRequest.result(), GateView.class));
@@ -96,14 +87,14 @@ final class CutClient {
         }
     }
 
-    private <T> T read(RequestResult result, Class<T> type) throws CutException {
+    private <T> T read(RequestResult result, Class<T> type) {
         if (!(result instanceof RequestResult.Responded response) || response.status() != OK) {
-            throw new CutException(describe(result));
+            throw new SnapshotUnavailableException(describe(result), null);
         }
         try {
             return json.read(response.body(), type);
         } catch (JsonException e) {
-            throw new CutException("the coordinator's response is malformed: " + e.getMessage());
+            throw new SnapshotUnavailableException("the coordinator's response is malformed: " + e.getMessage(), null);
         }
     }
 

@@ -41,16 +41,13 @@ public record Cuts(Clusters clusters) {
                     throw new SnapshotUnavailableException(String.join("; ", brokenGates), null);
                 }
             }
-        } catch (CutClient.CutException e) {
-            throw new SnapshotUnavailableException(String.valueOf(e.getMessage()), null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SnapshotUnavailableException("the thread was interrupted", e);
         }
     }
 
-    private CutView takeBehindGates(CutRequest request, List<String> brokenGates)
-            throws CutClient.CutException, InterruptedException {
+    private CutView takeBehindGates(CutRequest request, List<String> brokenGates) throws InterruptedException {
         Map<CutClient, CutClient.Gate> gates = new LinkedHashMap<>();
         try {
             for (CutClient other : otherClusters()) {
