@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,15 @@ public final class ExpiringCache<K, V> {
     /** Returns the value of the key, unless it is absent or expired. */
     public synchronized Optional<V> get(K key) {
         return valueIfUnexpired(items.get(key));
+    }
+
+    /** Returns the value of the key, or loads and stores it. The loader holds no lock, so it may run concurrently. */
+    public V getOrLoad(K key, Supplier<V> loader) {
+        return get(key).orElseGet(() -> {
+            V value = loader.get();
+            put(key, value);
+            return value;
+        });
     }
 
     /** Removes the entry and returns its value, unless it is absent or expired. */

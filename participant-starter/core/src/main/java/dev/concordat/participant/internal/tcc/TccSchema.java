@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
@@ -24,7 +25,6 @@ import org.springframework.jdbc.CannotGetJdbcConnectionException;
 public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence) {
 
     private static final String TABLE = "concordat_tcc";
-    private static final String FENCE = "concordat_fence";
 
     /**
      * Returns the store in the DataSource's database; empty for a product that has none, such as the embedded database of a test.
@@ -33,8 +33,8 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
      * @throws org.springframework.dao.DataAccessException if the database is unreachable
      */
     Optional<TccStore> open(DataSource dataSource) {
-        BranchScope.Binding exemption = ExemptWrites.begin();
-        try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
+        try (BranchScope.Binding exemption = ExemptWrites.begin();
+                Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             Dialect dialect = new Dialects().ofProduct(connection).orElse(null);
             if (dialect == null) {
                 return Optional.empty();
@@ -44,8 +44,6 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
             return Optional.of(dialect.tcc(dataSource, owner, table, fence(tables)));
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("Could not look up the table " + TABLE, e);
-        } finally {
-            exemption.close();
         }
     }
 
@@ -59,9 +57,10 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
     }
 
     private String fence(FeatureTables tables) throws SQLException {
-        if (tables.find(FENCE).isEmpty()) {
+        if (tables.find(FenceTable.NAME).isEmpty()) {
             ensureFence.run();
         }
-        return tables.find(FENCE).orElseThrow(() -> new SQLException("The table " + FENCE + " does not exist yet"));
+        return tables.find(FenceTable.NAME)
+                .orElseThrow(() -> new SQLException("The table " + FenceTable.NAME + " does not exist yet"));
     }
 }

@@ -141,10 +141,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
     /** The caller cannot know the branch's database, so it may have aborted the branch under the untagged id. */
     private void refuseLateWork() {
         if (callerKey != null && branches.isAborted(callerKey)) {
-            throw new BranchRefusedException(
-                    start.key().transaction(),
-                    "branch " + callerKey.branch() + " has already ended; this work came too late",
-                    null);
+            throw Refusals.branchAlreadyEnded(callerKey, null);
         }
     }
 

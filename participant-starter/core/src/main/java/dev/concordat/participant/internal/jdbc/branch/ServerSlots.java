@@ -31,12 +31,7 @@ final class ServerSlots {
     }
 
     boolean hasWaiters() {
-        lock.lock();
-        try {
-            return waiters > 0;
-        } finally {
-            lock.unlock();
-        }
+        return query(unused -> waiters > 0);
     }
 
     /** Applies a function to the current claims under the lock. */

@@ -34,10 +34,6 @@ public final class DialectPart<T> implements Supplier<T> {
      */
     @Override
     public T get() {
-        T cached = created.get();
-        if (cached != null) {
-            return cached;
-        }
         try {
             return getOrCreate();
         } catch (SQLException e) {

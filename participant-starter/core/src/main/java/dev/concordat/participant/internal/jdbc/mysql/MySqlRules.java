@@ -27,11 +27,7 @@ final class MySqlRules implements SqlRules {
 
     @Override
     public MySqlTraits traits(String sql) {
-        return cache.get(sql).orElseGet(() -> {
-            MySqlTraits traits = MySqlTraits.parse(sql);
-            cache.put(sql, traits);
-            return traits;
-        });
+        return cache.getOrLoad(sql, () -> MySqlTraits.parse(sql));
     }
 
     @Override

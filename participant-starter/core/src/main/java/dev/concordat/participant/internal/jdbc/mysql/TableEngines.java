@@ -45,11 +45,8 @@ final class TableEngines {
 
     /** Whether a trigger, view or stored program could write such a table in this schema. */
     boolean anyIsNonTransactional() {
-        return affectedSchemas.get(database.schema()).orElseGet(() -> {
-            boolean any = !nonTransactional().isEmpty();
-            affectedSchemas.put(database.schema(), any);
-            return any;
-        });
+        return affectedSchemas.getOrLoad(
+                database.schema(), () -> !nonTransactional().isEmpty());
     }
 
     /** Returns such tables of this schema, each with its engine. */

@@ -32,7 +32,7 @@ final class PostgresBranchStore implements BranchStore {
 
     PostgresBranchStore(DataSource phaseTwo) {
         this.phaseTwo = phaseTwo;
-        this.prepared = new PreparedTransactions(phaseTwo, System::nanoTime);
+        this.prepared = new PreparedTransactions(phaseTwo);
         this.fence = new FenceLocation(phaseTwo);
         this.roles = new PrepareRole(phaseTwo, System::nanoTime);
         this.notifySources = new NotifySources(phaseTwo, System::nanoTime);

@@ -20,7 +20,7 @@ import org.springframework.util.ClassUtils;
  */
 final class PostgresDriver implements DriverView {
 
-    private static final boolean PRESENT =
+    static final boolean PRESENT =
             ClassUtils.isPresent("org.postgresql.core.BaseConnection", PostgresDriver.class.getClassLoader());
 
     private final @Nullable Driver driver;

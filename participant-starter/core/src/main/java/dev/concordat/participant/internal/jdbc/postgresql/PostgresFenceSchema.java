@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,9 +47,7 @@ final class PostgresFenceSchema {
     private static final long LOCK = 0x636f_6e63_6f72_6461L;
 
     private static final int ATTEMPTS = 5;
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
     private static final String NO_SCHEMA = "3F000";
-    private static final String READ_ONLY = "25006";
 
     /** SQLSTATEs that mean that another session, which does not use the lock, created the table concurrently. */
     private static final Set<String> CONCURRENT_CREATE_STATES = Set.of("23505", "42P07", "42710", "55P03", "40P01");
@@ -141,7 +140,9 @@ final class PostgresFenceSchema {
 
     private static void throwIfPermanent(Connection connection, SQLException e) throws SQLException {
         String state = String.valueOf(e.getSQLState());
-        if (state.equals(INSUFFICIENT_PRIVILEGE) || state.equals(NO_SCHEMA) || state.equals(READ_ONLY)) {
+        if (state.equals(PostgresStates.INSUFFICIENT_PRIVILEGE)
+                || state.equals(NO_SCHEMA)
+                || state.equals(SqlStates.READ_ONLY_TRANSACTION)) {
             String role = queryString(connection, "select current_user");
             String schema = queryString(connection, "select current_schema()");
             String path = schema.isEmpty() ? "" : "set search_path = " + PrepareRole.quoted(schema) + ";\n";

@@ -12,7 +12,6 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
-import org.springframework.util.ClassUtils;
 
 /**
  * Caches the database and role of each physical connection, at the cost of one query per connection and none per
@@ -25,9 +24,6 @@ import org.springframework.util.ClassUtils;
  */
 final class PostgresMetadata {
 
-    private static final boolean PRESENT =
-            ClassUtils.isPresent("org.postgresql.core.BaseConnection", PostgresMetadata.class.getClassLoader());
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
     private static final String SYSTEM_IDENTIFIER =
             "(select system_identifier::text from pg_catalog.pg_control_system())";
     private static final String STARTED =
@@ -52,7 +48,7 @@ final class PostgresMetadata {
      * @throws SQLException if the server does not respond or is not PostgreSQL
      */
     ConnectionMetadata of(Connection connection, boolean refresh) throws SQLException {
-        Connection physical = PRESENT ? Driver.find(connection) : null;
+        Connection physical = PostgresDriver.PRESENT ? Driver.find(connection) : null;
         if (physical == null) {
             return loadInTransaction(connection);
         }
@@ -77,7 +73,7 @@ final class PostgresMetadata {
         try {
             return query(connection, SYSTEM_IDENTIFIER);
         } catch (SQLException e) {
-            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+            if (PostgresStates.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 return query(connection, STARTED_AT);
             }
             throw e;
@@ -105,7 +101,7 @@ final class PostgresMetadata {
                     row.getString("lock_timeout"),
                     row.getBoolean("standby"),
                     backend,
-                    PRESENT && Driver.hasDifferentBackendPid(connection, backend));
+                    PostgresDriver.PRESENT && Driver.hasDifferentBackendPid(connection, backend));
         });
     }
 

@@ -8,7 +8,6 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Caches the {@link PostgresTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
@@ -22,13 +21,7 @@ final class PostgresRules implements SqlRules {
 
     @Override
     public PostgresTraits traits(String sql) {
-        Optional<PostgresTraits> cached = cache.get(sql);
-        if (cached.isPresent()) {
-            return cached.get();
-        }
-        PostgresTraits traits = PostgresTraits.parse(sql);
-        cache.put(sql, traits);
-        return traits;
+        return cache.getOrLoad(sql, () -> PostgresTraits.parse(sql));
     }
 
     /** Marks all these texts as writing, because one of them wrote although it seemed to only read. */

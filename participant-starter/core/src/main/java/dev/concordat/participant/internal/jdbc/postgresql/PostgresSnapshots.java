@@ -26,7 +26,6 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
               and not bool_or(pg_catalog.has_any_column_privilege(oid, 'insert, update') or pg_catalog.has_table_privilege(oid, 'delete'))
               from pg_catalog.pg_class where oid >= 16384 and relkind in ('r', 'p', 'v', 'm')""";
 
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
     /** The server ends the export of a frozen instance this long after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -86,7 +85,7 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
             statement.setString(1, name);
             return firstValue(statement.executeQuery());
         } catch (SQLException e) {
-            if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+            if (!PostgresStates.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw e;
             }
             throw new SQLException(

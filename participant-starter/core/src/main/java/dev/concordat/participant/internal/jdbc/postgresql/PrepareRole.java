@@ -6,11 +6,11 @@ import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
@@ -107,10 +107,7 @@ final class PrepareRole {
     }
 
     private RoleCache load() {
-        SessionRoles sessionRoles = jdbc.execute((ConnectionCallback<SessionRoles>) PrepareRole::read);
-        if (sessionRoles == null) {
-            throw new IllegalStateException("the database did not return the role of this service");
-        }
+        SessionRoles sessionRoles = Objects.requireNonNull(jdbc.execute(PrepareRole::read));
         return new RoleCache(sessionRoles, new ExpiringCache<>(MAX_LOGINS, CACHE_TTL, nanoClock));
     }
 

@@ -13,7 +13,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,11 +40,10 @@ final class PreparedTransactions {
             + " where p.database = current_database() and starts_with(p.gid, ?) order by p.prepared";
 
     private final JdbcOperations jdbc;
-    private final ExpiringCache<String, Boolean> warned;
+    private final ExpiringCache<String, Boolean> warned =
+            new ExpiringCache<>(MAX_WARNED, WARNING_INTERVAL, System::nanoTime);
 
-    /** {@code nanoClock} is a monotonic clock, used to repeat the warning about an unfinishable branch after a day. */
-    PreparedTransactions(DataSource phaseTwo, LongSupplier nanoClock) {
-        this.warned = new ExpiringCache<>(MAX_WARNED, WARNING_INTERVAL, nanoClock);
+    PreparedTransactions(DataSource phaseTwo) {
         this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
@@ -94,7 +92,8 @@ final class PreparedTransactions {
 
     private Optional<PreparedBranch> read(Gid.Owner owner, ResultSet row) throws SQLException {
         PreparedTransaction transaction = mapRow(row);
-        Duration age = Duration.ofMillis(atLeastZero(row.getLong("age")));
+        // A clock that was set back must not make an age negative.
+        Duration age = Duration.ofMillis(Math.max(0, row.getLong("age")));
         Optional<Gid> ownGid = Gid.parse(owner, transaction.gid());
         if (ownGid.isPresent() && transaction.isForeign()) {
             warnOnce(transaction);
@@ -112,11 +111,6 @@ final class PreparedTransactions {
                     transaction.serviceRole(),
                     "GRANT " + transaction.owner() + " TO " + transaction.serviceRole());
         }
-    }
-
-    /** A clock that was set back must not make an age negative. */
-    private static long atLeastZero(long millis) {
-        return Math.max(0, millis);
     }
 
     /**

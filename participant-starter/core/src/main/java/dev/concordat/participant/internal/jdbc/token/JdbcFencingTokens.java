@@ -37,8 +37,8 @@ public final class JdbcFencingTokens implements FencingTokens {
     public JdbcFencingTokens(DataSource dataSource, boolean mayCreate, StrictMode mode) {
         this.jdbc = new JdbcTemplate(dataSource);
         String remedy = "Run the script " + SCRIPT + " of concordat-db-migrations with your migrations.";
-        BranchScope.Binding exemption = ExemptWrites.begin();
-        try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
+        try (BranchScope.Binding exemption = ExemptWrites.begin();
+                Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             FeatureTables tables = new FeatureTables(connection, null);
             if (!mayCreate && !mode.strict() && tables.find(TABLE).isEmpty()) {
                 LOG.warn(
@@ -50,8 +50,6 @@ public final class JdbcFencingTokens implements FencingTokens {
             tables.require(TABLE, SCRIPT, "Fencing tokens", remedy, mayCreate || !mode.strict());
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("Could not look up the table " + TABLE, e);
-        } finally {
-            exemption.close();
         }
     }
 
