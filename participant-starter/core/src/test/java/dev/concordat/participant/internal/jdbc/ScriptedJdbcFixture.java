@@ -70,7 +70,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
 
     public ScriptedJdbcFixture(PrepareMode mode, OutsideWrites outside) throws SQLException {
         this.mode = mode;
-        this.bank = ParticipatingDatabase.create(
+        this.bank = new ParticipatingDatabase(
                 "bank",
                 server,
                 () -> {},

@@ -27,7 +27,7 @@ public abstract class TwoDatabasesFixture {
     }
 
     public final ParticipatingDatabase add(String source, ScriptedDatabase server) throws SQLException {
-        ParticipatingDatabase database = ParticipatingDatabase.create(
+        ParticipatingDatabase database = new ParticipatingDatabase(
                 source,
                 server,
                 () -> {},

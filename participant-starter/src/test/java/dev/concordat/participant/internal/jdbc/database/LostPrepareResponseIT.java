@@ -75,7 +75,7 @@ class LostPrepareResponseIT {
     private void work(boolean prepareArrives) throws SQLException {
         ConnectionMetadataCache metadataCache = new ConnectionMetadataCache();
         Databases databases = new Databases(metadataCache);
-        databases.add(ParticipatingDatabase.create(
+        databases.add(new ParticipatingDatabase(
                 "bank",
                 plain,
                 () -> {},

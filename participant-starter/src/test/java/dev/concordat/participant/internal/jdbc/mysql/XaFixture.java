@@ -72,7 +72,7 @@ final class XaFixture implements AutoCloseable {
         plain.execute("create table if not exists note (text varchar(64) primary key, n int not null default 0)");
         DeferredCallbacks callbacks = JdbcDefaults.callbacks();
         Databases databases = new Databases(new ConnectionMetadataCache());
-        ParticipatingDatabase participating = ParticipatingDatabase.create(
+        ParticipatingDatabase participating = new ParticipatingDatabase(
                 "bank",
                 phaseTwo,
                 () -> {},

@@ -33,8 +33,8 @@ class FenceSchemaIT {
     void missingTableIsCreatedOnce() throws Exception {
         FenceSchema schema = new FenceSchema(owner);
 
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.CREATED);
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.PRESENT);
+        assertThat(schema.ensure()).isTrue();
+        assertThat(schema.ensure()).isFalse();
         assertThat(indexes()).contains("concordat_fence_pkey", "concordat_fence_created_at");
     }
 
@@ -42,7 +42,7 @@ class FenceSchemaIT {
     void existingTableIsUnchanged() throws Exception {
         jdbc.execute("create table concordat_fence (somebody_elses text)");
 
-        assertThat(new FenceSchema(owner).ensure()).isEqualTo(FenceSchema.Result.PRESENT);
+        assertThat(new FenceSchema(owner).ensure()).isFalse();
         assertThat(indexes()).isEmpty();
     }
 
@@ -113,7 +113,7 @@ class FenceSchemaIT {
         jdbc.execute("grant create on schema locked to current_user");
         jdbc.execute(missing.remedySql());
         jdbc.execute("revoke create on schema locked from current_user");
-        assertThat(new FenceSchema(owner).ensure()).isEqualTo(FenceSchema.Result.PRESENT);
+        assertThat(new FenceSchema(owner).ensure()).isFalse();
     }
 
     @Test

@@ -202,7 +202,7 @@ public final class Databases {
     }
 
     /** Returns a key that is equal for all entries that reach the same database. */
-    static Object identityKey(ParticipatingDatabase database) {
+    public static Object identityKey(ParticipatingDatabase database) {
         return database.metadata().<Object>map(ConnectionMetadata::database).orElse(database);
     }
 

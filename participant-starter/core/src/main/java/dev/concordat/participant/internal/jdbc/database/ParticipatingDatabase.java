@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,40 +34,15 @@ public final class ParticipatingDatabase {
     private final DataSource phaseTwo;
     private final JdbcResource resource;
     private final AdmissionCheck admissionCheck;
-    private final AtomicReference<@Nullable ConnectionMetadata> metadata;
-    private final AtomicBoolean wasPrimary;
+    private final AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
     private final Runnable reconnect;
     private final AtomicBoolean unreachable = new AtomicBoolean();
     private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime());
+    private volatile boolean wasPrimary;
     private volatile boolean draining;
 
     /** The result of the last scan: whether this participant may have prepared branches, and all gids on the server. */
     private record ScanResult(boolean mayHaveBranches, Set<String> gids, long nanos) {}
-
-    private ParticipatingDatabase(
-            String source,
-            DataSource phaseTwo,
-            AtomicReference<@Nullable ConnectionMetadata> metadata,
-            AtomicBoolean wasPrimary,
-            Runnable reconnect,
-            JdbcResource resource,
-            AdmissionCheck admissionCheck) {
-        this.wasPrimary = wasPrimary;
-        this.reconnect = reconnect;
-        this.source = source;
-        this.phaseTwo = phaseTwo;
-        this.metadata = metadata;
-        this.resource = resource;
-        this.admissionCheck = admissionCheck;
-    }
-
-    /** Creates the components that use the connections of phase two. */
-    @FunctionalInterface
-    public interface ResourceFactory {
-
-        /** Creates the resource that finishes this database's branches. */
-        JdbcResource resource(DataSource phaseTwo);
-    }
 
     /**
      * Creates a database whose identity is not known yet.
@@ -74,39 +50,24 @@ public final class ParticipatingDatabase {
      * @param source name of the DataSource bean, for messages
      * @param connections connections for phase two: in auto-commit mode, and never bound to a branch
      * @param reconnect retires the pooled connections, so that new ones reach the server that the URL now resolves to
+     * @param factory creates the resource for the given connections, without opening one
      */
-    public static ParticipatingDatabase create(
+    public ParticipatingDatabase(
             String source,
             DataSource connections,
             Runnable reconnect,
             ConnectionMetadataCache metadataCache,
-            ResourceFactory factory,
+            Function<DataSource, JdbcResource> factory,
             AdmissionCheck admissionCheck) {
-        AtomicBoolean wasPrimary = new AtomicBoolean();
-        AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
-        AtomicReference<@Nullable JdbcResource> resource = new AtomicReference<>();
-        DataSource phaseTwo = new DelegatingDataSource(connections) {
+        this.source = source;
+        this.reconnect = reconnect;
+        this.admissionCheck = admissionCheck;
+        this.phaseTwo = new DelegatingDataSource(connections) {
             @Override
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 try {
-                    JdbcResource created = resource.get();
-                    ConnectionMetadata current = metadataCache.current(connection);
-                    if (!current.standby()) {
-                        wasPrimary.set(true);
-                    } else if (isPrimary(metadata.get())) {
-                        reconnect.run();
-                    }
-                    boolean identityChanged = updateMetadata(source, metadata, current);
-                    if (created != null) {
-                        created.branches().primaryTracker().onConnection(current.database());
-                        if (current.standby()) {
-                            created.branches().primaryTracker().onStandbyConnection();
-                        }
-                        if (identityChanged) {
-                            created.branches().clearDialectCaches();
-                        }
-                    }
+                    onConnection(metadataCache.current(connection));
                     return connection;
                 } catch (SQLException | RuntimeException e) {
                     connection.close();
@@ -114,9 +75,23 @@ public final class ParticipatingDatabase {
                 }
             }
         };
-        JdbcResource created = factory.resource(phaseTwo);
-        resource.set(created);
-        return new ParticipatingDatabase(source, phaseTwo, metadata, wasPrimary, reconnect, created, admissionCheck);
+        this.resource = factory.apply(phaseTwo);
+    }
+
+    private void onConnection(ConnectionMetadata current) {
+        if (!current.standby()) {
+            wasPrimary = true;
+        } else if (isPrimary(metadata.get())) {
+            reconnect.run();
+        }
+        boolean identityChanged = updateMetadata(current);
+        resource.branches().primaryTracker().onConnection(current.database());
+        if (current.standby()) {
+            resource.branches().primaryTracker().onStandbyConnection();
+        }
+        if (identityChanged) {
+            resource.branches().clearDialectCaches();
+        }
     }
 
     private static boolean isPrimary(@Nullable ConnectionMetadata cached) {
@@ -126,9 +101,8 @@ public final class ParticipatingDatabase {
     /**
      * Stores the metadata and returns whether the database or role has changed, which invalidates cached memberships.
      */
-    private static boolean updateMetadata(
-            String source, AtomicReference<@Nullable ConnectionMetadata> cached, ConnectionMetadata current) {
-        ConnectionMetadata previous = cached.getAndSet(current);
+    private boolean updateMetadata(ConnectionMetadata current) {
+        ConnectionMetadata previous = metadata.getAndSet(current);
         if (previous != null
                 && !previous.database().sharesOriginWith(current.database())
                 && !previous.database().isProvisionalFor(current.database())) {
@@ -187,7 +161,7 @@ public final class ParticipatingDatabase {
 
     /** Whether phase two has ever reached a primary here. */
     boolean wasPrimary() {
-        return wasPrimary.get();
+        return wasPrimary;
     }
 
     /** Whether phase two connects to that database or to a physical copy of it. */
@@ -223,7 +197,7 @@ public final class ParticipatingDatabase {
     }
 
     /** Whether phase two connects to that database. */
-    boolean connectsTo(DatabaseIdentity database) {
+    public boolean connectsTo(DatabaseIdentity database) {
         return metadata().filter(cached -> cached.database().equals(database)).isPresent();
     }
 

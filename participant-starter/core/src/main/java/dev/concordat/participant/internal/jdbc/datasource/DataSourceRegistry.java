@@ -144,7 +144,7 @@ public final class DataSourceRegistry implements DisposableBean {
     private boolean addDatabase(String source, DataSource leaf, @Nullable DataSource bean) {
         PhaseTwoPool connections = new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
         checkSharing(source, connections);
-        ParticipatingDatabase database = ParticipatingDatabase.create(
+        ParticipatingDatabase database = new ParticipatingDatabase(
                 source,
                 connections.dataSource(),
                 connections::reconnect,

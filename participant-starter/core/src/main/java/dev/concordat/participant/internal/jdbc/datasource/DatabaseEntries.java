@@ -72,11 +72,7 @@ final class DatabaseEntries {
             }
             // The other member's metadata may predate a restart or a failover.
             boolean running = other.database().refresh() && !other.database().isStandby();
-            boolean same = running
-                    && other.database()
-                            .metadata()
-                            .filter(otherMetadata -> otherMetadata.database().equals(metadata.database()))
-                            .isPresent();
+            boolean same = running && other.database().connectsTo(metadata.database());
             if (other.connections().isApplicationPoolClosed() && (same || !running)) {
                 remove(other);
             } else if (same) {

@@ -143,7 +143,7 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
 
     private static void ensure(FenceSchema schema) throws SQLException {
         try {
-            if (schema.ensure() == FenceSchema.Result.CREATED) {
+            if (schema.ensure()) {
                 LOG.info("Created the table concordat_fence");
             }
         } catch (MissingFenceException e) {

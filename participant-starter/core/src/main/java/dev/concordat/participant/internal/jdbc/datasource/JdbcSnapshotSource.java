@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
@@ -54,12 +55,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     private List<DatabaseEntry> entries() {
         Map<Object, DatabaseEntry> byDatabase = new LinkedHashMap<>();
         for (DatabaseEntry entry : registry.readableEntries()) {
-            byDatabase.putIfAbsent(
-                    entry.database()
-                            .metadata()
-                            .<Object>map(ConnectionMetadata::database)
-                            .orElse(entry),
-                    entry);
+            byDatabase.putIfAbsent(Databases.identityKey(entry.database()), entry);
         }
         return List.copyOf(byDatabase.values());
     }
@@ -181,10 +177,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     /** Only the server of phase two is known to show the commits for which the cut has waited. */
     private ConnectionMetadata requirePrimary(DatabaseEntry entry, Connection connection) throws SQLException {
         ConnectionMetadata metadata = registry.databases().metadataCache().of(connection);
-        boolean known = entry.database()
-                .metadata()
-                .filter(cached -> cached.database().equals(metadata.database()))
-                .isPresent();
+        boolean known = entry.database().connectsTo(metadata.database());
         if (metadata.standby()
                 || !(known || entry.database().fetchMetadata().database().equals(metadata.database()))) {
             throw new SQLException("the server is a replica, or a failover is in progress");
@@ -231,13 +224,8 @@ public final class JdbcSnapshotSource implements SnapshotSource {
         if (closed) {
             throw new SQLException("the instance is shutting down");
         }
-        PhaseTwoPool pool = pools.get(entry);
-        if (pool == null) {
-            pool = entry.connections()
-                    .forSnapshots(entry.source(), SnapshotOrders.MAX_OPEN, IDLE_CONNECTIONS, CONNECTION_TIMEOUT);
-            pools.put(entry, pool);
-        }
-        return pool;
+        return pools.computeIfAbsent(entry, added -> added.connections()
+                .forSnapshots(added.source(), SnapshotOrders.MAX_OPEN, IDLE_CONNECTIONS, CONNECTION_TIMEOUT));
     }
 
     private synchronized void closePoolsExcept(List<DatabaseEntry> retained) {

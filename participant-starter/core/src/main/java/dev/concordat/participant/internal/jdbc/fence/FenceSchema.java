@@ -16,14 +16,6 @@ public final class FenceSchema {
 
     private final DialectPart<FenceStore> store;
 
-    /** The result of {@link FenceSchema#ensure}. */
-    public enum Result {
-        /** The table already existed. */
-        PRESENT,
-        /** The table was created. */
-        CREATED
-    }
-
     /** The connections must use the role that will write the rows, and may be in auto-commit mode. */
     public FenceSchema(DataSource dataSource) {
         this.store = new DialectPart<>(dataSource, Dialect::fence);
@@ -32,11 +24,12 @@ public final class FenceSchema {
     /**
      * Creates the table. Several instances may do so concurrently.
      *
+     * @return whether it was missing
      * @throws MissingFenceException if this role cannot create it; the exception has the SQL to run instead
      * @throws SQLException if the database cannot be queried
      */
-    public Result ensure() throws SQLException {
-        return store.getOrCreate().create() ? Result.CREATED : Result.PRESENT;
+    public boolean ensure() throws SQLException {
+        return store.getOrCreate().create();
     }
 
     /** Logs a warning if replication would fail at the first fence row. Does nothing if the database is unreachable. */

@@ -233,7 +233,7 @@ class BranchPreparerTest {
     void rejectsWorkAfterItsAbortWithSeveralDatabases() throws SQLException {
         ScriptedDatabase stock =
                 new ScriptedDatabase("app").returnValue("to_regclass", "public").withIdentity(2, "app", false);
-        ParticipatingDatabase second = ParticipatingDatabase.create(
+        ParticipatingDatabase second = new ParticipatingDatabase(
                 "stock",
                 stock,
                 () -> {},

@@ -25,7 +25,7 @@ class PostgresFenceSchemaTest {
 
     @Test
     void missingTableIsCreatedInOneTransactionUnderALock() throws SQLException {
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.CREATED);
+        assertThat(schema.ensure()).isTrue();
 
         assertThat(database.sent()).hasSize(5);
         assertThat(database.sent().get(1)).contains("lock_timeout", "pg_advisory_xact_lock");
@@ -37,7 +37,7 @@ class PostgresFenceSchemaTest {
     void existingTableIsUnchanged() throws SQLException {
         database.returnValue(PRESENT, "t");
 
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.PRESENT);
+        assertThat(schema.ensure()).isFalse();
 
         assertThat(database.sent()).hasSize(1);
     }
@@ -46,7 +46,7 @@ class PostgresFenceSchemaTest {
     void checksAgainAfterLosingARace() throws SQLException {
         database.failOn(CREATE, "42P07").once();
 
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.CREATED);
+        assertThat(schema.ensure()).isTrue();
 
         assertThat(database.sent()).contains("rollback");
     }
