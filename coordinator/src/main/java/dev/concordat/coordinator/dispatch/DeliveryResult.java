@@ -26,27 +26,24 @@ sealed interface DeliveryResult {
 
     /** Returns one result for every branch of the call, and ignores results for other branches. */
     static Map<BranchKey, DeliveryResult> of(DeliveryCall deliveryCall, CallResult result) {
+        Map<BranchKey, BranchResult> results = result instanceof CallResult.Responded responded
+                ? ResultIndex.of(deliveryCall.branches(), responded.results())
+                : Map.of();
         Map<BranchKey, DeliveryResult> responses = new HashMap<>();
-        switch (result) {
-            case CallResult.Responded responded -> {
-                Map<BranchKey, BranchResult> results = ResultIndex.of(deliveryCall.branches(), responded.results());
-                for (Delivery delivery : deliveryCall.deliveries()) {
-                    BranchKey key = DeliveryCall.key(delivery);
-                    responses.put(key, read(deliveryCall.verb(), delivery.step(), results.get(key)));
-                }
-            }
-            case CallResult.Unusable unusable -> fill(deliveryCall, responses, new Failed(unusable.reason(), false));
-            case CallResult.NoResponse noResponse ->
-                fill(deliveryCall, responses, new Failed(noResponse.reason(), true));
-            case CallResult.NotReached notReached ->
-                fill(deliveryCall, responses, new Failed(notReached.reason(), true));
-            case CallResult.NotCalled notCalled -> fill(deliveryCall, responses, new Failed(notCalled.reason(), false));
+        for (Delivery delivery : deliveryCall.deliveries()) {
+            BranchKey key = DeliveryCall.key(delivery);
+            DeliveryResult response =
+                    switch (result) {
+                        case CallResult.Responded responded ->
+                            read(deliveryCall.verb(), delivery.step(), results.get(key));
+                        case CallResult.Unusable unusable -> new Failed(unusable.reason(), false);
+                        case CallResult.NoResponse noResponse -> new Failed(noResponse.reason(), true);
+                        case CallResult.NotReached notReached -> new Failed(notReached.reason(), true);
+                        case CallResult.NotCalled notCalled -> new Failed(notCalled.reason(), false);
+                    };
+            responses.put(key, response);
         }
         return responses;
-    }
-
-    private static void fill(DeliveryCall deliveryCall, Map<BranchKey, DeliveryResult> responses, Failed failure) {
-        deliveryCall.branches().forEach(key -> responses.put(key, failure));
     }
 
     private static DeliveryResult read(Verb verb, boolean step, @Nullable BranchResult result) {

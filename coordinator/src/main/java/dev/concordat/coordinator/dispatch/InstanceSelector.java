@@ -2,10 +2,9 @@ package dev.concordat.coordinator.dispatch;
 
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Instance;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,7 @@ final class InstanceSelector {
     private static final int MAX_SKIPPED = 64;
 
     private final CallTarget callTarget;
-    private final Map<String, Long> skippedUntil = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> skippedUntil = new LinkedHashMap<>();
     private int cursor;
 
     InstanceSelector(CallTarget callTarget, int start) {
@@ -71,9 +70,7 @@ final class InstanceSelector {
         skippedUntil.remove(url);
         skippedUntil.put(url, now + SKIP_MILLIS);
         if (skippedUntil.size() > MAX_SKIPPED) {
-            Iterator<String> oldest = skippedUntil.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            skippedUntil.pollFirstEntry();
         }
     }
 

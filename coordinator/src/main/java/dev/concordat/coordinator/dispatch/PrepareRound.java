@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -91,10 +92,7 @@ final class PrepareRound implements VotingRound {
         for (CallTarget callTarget : List.copyOf(grouped.keySet())) {
             List<BranchId> unpinned = callTarget.instance() == null ? null : grouped.remove(callTarget.anyInstance());
             if (unpinned != null) {
-                grouped.merge(callTarget, unpinned, (held, others) -> {
-                    held.addAll(others);
-                    return held;
-                });
+                Objects.requireNonNull(grouped.get(callTarget)).addAll(unpinned);
             }
         }
         return grouped;

@@ -10,17 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class WakeUpSchedule {
 
     private final Map<CallTarget, WakeUp> byTarget = new HashMap<>();
-    private final TreeSet<WakeUp> byTime = new TreeSet<>();
+    private final TreeSet<WakeUp> byTime =
+            new TreeSet<>(Comparator.comparingLong(WakeUp::at).thenComparing(WakeUp::target));
 
-    private record WakeUp(long at, CallTarget target) implements Comparable<WakeUp> {
-        private static final Comparator<WakeUp> ORDER =
-                Comparator.comparingLong(WakeUp::at).thenComparing(WakeUp::target);
-
-        @Override
-        public int compareTo(WakeUp other) {
-            return ORDER.compare(this, other);
-        }
-    }
+    private record WakeUp(long at, CallTarget target) {}
 
     /** Returns the first target that is due, if any. It stays due until it is rescheduled. */
     @Nullable

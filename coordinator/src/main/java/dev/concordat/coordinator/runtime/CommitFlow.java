@@ -19,13 +19,7 @@ final class CommitFlow {
 
     /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
     PendingCall<Reply> begin(CommitSpec commitSpec) {
-        CommitPlan plan = new CommitPlan(commitSpec, System.nanoTime());
-        CommitPlan.Step firstStep = plan.start();
-        return new PendingDecision(
-                commitSpec,
-                plan,
-                firstStep,
-                firstStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
+        return new PendingDecision(commitSpec);
     }
 
     private final class PendingDecision implements PendingCall<Reply> {
@@ -36,15 +30,11 @@ final class CommitFlow {
         /** The pending entry of the next step, until its reply is consumed. */
         private @Nullable PendingCall<Reply> pendingEntry;
 
-        private PendingDecision(
-                CommitSpec commitSpec,
-                CommitPlan plan,
-                CommitPlan.Step nextStep,
-                @Nullable PendingCall<Reply> pendingEntry) {
+        private PendingDecision(CommitSpec commitSpec) {
             this.commitSpec = commitSpec;
-            this.plan = plan;
-            this.nextStep = nextStep;
-            this.pendingEntry = pendingEntry;
+            this.plan = new CommitPlan(commitSpec, System.nanoTime());
+            this.nextStep = plan.start();
+            this.pendingEntry = nextStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null;
         }
 
         @Override

@@ -118,7 +118,7 @@ public final class Coordinator {
 
     /** Whether every node can read the commands that suspend and resume a saga. */
     public boolean supportsTurns() {
-        return isActive(FeatureLevels.neededByTurns());
+        return log.isLevelActive(FeatureLevels.neededByTurns());
     }
 
     /** Suspends a saga, which not even an operator can do for its owner. {@link #supportsTurns} must be true. */
@@ -300,7 +300,7 @@ public final class Coordinator {
      * @throws LevelTooLowException if not every node supports that
      */
     public CoordinatorState rewind(Command.RewindTime command) {
-        requireLevel("Rewinding log time", FeatureLevels.neededBy(command));
+        log.requireLevel("Rewinding log time", FeatureLevels.neededBy(command));
         log.apply(command);
         return log.read();
     }
@@ -317,25 +317,11 @@ public final class Coordinator {
 
     /** Whether every node can read the registration. Waits briefly for the feature level of a cluster that has just started. */
     public boolean isSupported(Command.Register registration) {
-        return isActive(FeatureLevels.neededBy(registration));
+        return log.isLevelActive(FeatureLevels.neededBy(registration));
     }
 
     private void requireSagas() {
-        requireLevel("A saga", FeatureLevels.neededBySagas());
-    }
-
-    private void requireLevel(String feature, int level) {
-        if (!isActive(level)) {
-            throw LevelTooLowException.of(feature, level, log.applied().nodes());
-        }
-    }
-
-    private boolean isActive(int requiredLevel) {
-        // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or
-        // waits.
-        return requiredLevel <= log.applied().nodes().level()
-                || requiredLevel <= log.read().nodes().level()
-                || LevelWait.await(requiredLevel, () -> log.applied().nodes());
+        log.requireLevel("A saga", FeatureLevels.neededBySagas());
     }
 
     public Reply deregister(ParticipantName participant, String instance) {

@@ -39,12 +39,7 @@ public final class DocumentStore {
     }
 
     private boolean apply(Command.WriteDocument write) {
-        int requiredLevel = FeatureLevels.neededBy(write);
-        if (log.applied().nodes().level() < requiredLevel
-                && log.read().nodes().level() < requiredLevel
-                && !LevelWait.await(requiredLevel, () -> log.applied().nodes())) {
-            throw LevelTooLowException.of(feature, requiredLevel, log.applied().nodes());
-        }
+        log.requireLevel(feature, FeatureLevels.neededBy(write));
         log.apply(write);
         return Document.versionOf(log.applied().documents().find(write.key())) == Document.versionOf(write.document());
     }

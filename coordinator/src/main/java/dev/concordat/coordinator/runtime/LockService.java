@@ -151,13 +151,7 @@ public final class LockService {
     }
 
     private Reply apply(long requestId, LockOperation operation) {
-        int requiredLevel = FeatureLevels.neededByLocks();
-        // A node that is catching up must not be mistaken for an old version, so the read comes before the rejection.
-        if (log.applied().nodes().level() < requiredLevel
-                && log.read().nodes().level() < requiredLevel
-                && !LevelWait.await(requiredLevel, () -> log.applied().nodes())) {
-            throw LevelTooLowException.of("A lock", requiredLevel, log.applied().nodes());
-        }
+        log.requireLevel("A lock", FeatureLevels.neededByLocks());
         Command command = new Command.Locking(requestId, operation);
         return joinsLongQueue(operation) ? log.applyWithLinger(command) : log.apply(command);
     }

@@ -45,27 +45,23 @@ public final class LogAccess {
 
     /** Like {@link #apply}, for a command that is not urgent; see {@link Proposer#submitWithLinger}. */
     Reply applyWithLinger(Command command) {
-        return new PendingCommand(
-                        command, proposer.submitWithLinger(command), new RetryPlan(System.nanoTime(), timeout))
-                .await();
+        return new PendingCommand(command, proposer.submitWithLinger(command)).await();
     }
 
     /** Starts {@link #apply} without blocking. */
     PendingCall<Reply> begin(Command command) {
-        return new PendingCommand(
-                command, proposer.submitBeforeFlush(command), new RetryPlan(System.nanoTime(), timeout));
+        return new PendingCommand(command, proposer.submitBeforeFlush(command));
     }
 
     private final class PendingCommand implements PendingCall<Reply> {
 
         private final Command command;
-        private final RetryPlan plan;
+        private final RetryPlan plan = new RetryPlan(System.nanoTime(), timeout);
         private @Nullable CompletableFuture<Reply> firstAttempt;
 
-        private PendingCommand(Command command, CompletableFuture<Reply> firstAttempt, RetryPlan plan) {
+        private PendingCommand(Command command, CompletableFuture<Reply> firstAttempt) {
             this.command = command;
             this.firstAttempt = firstAttempt;
-            this.plan = plan;
         }
 
         /** Leaves a failure to {@link #await}, which may retry. */
@@ -117,6 +113,21 @@ public final class LogAccess {
     /** Returns the state applied on this node without blocking. */
     public CoordinatorState applied() {
         return log.applied();
+    }
+
+    /** Whether the feature level is active. Waits briefly for that of a cluster that has just started. */
+    boolean isLevelActive(int level) {
+        // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or
+        // waits.
+        return level <= applied().nodes().level()
+                || level <= read().nodes().level()
+                || LevelWait.await(level, () -> applied().nodes());
+    }
+
+    void requireLevel(String feature, int level) {
+        if (!isLevelActive(level)) {
+            throw LevelTooLowException.of(feature, level, applied().nodes());
+        }
     }
 
     /** Returns the URL of the leader as currently known to this node, or null if it is unknown. */
