@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeRange the time range of the action
  * @param action the kind of action
- * @param after the last action of the previous page
+ * @param after the last action of the previous page; action ids have the format of transaction ids
  */
 record ActionSearch(
         TimeRange timeRange,
@@ -16,4 +16,4 @@ record ActionSearch(
         @Nullable String action,
         @Nullable TransactionId transaction,
         int limit,
-        @Nullable ActionId after) {}
+        @Nullable TransactionId after) {}

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.history;
 
 import dev.concordat.coordinator.security.AllowedTo;
-import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.Status;
 import dev.concordat.coordinator.web.auth.Callers;
@@ -36,11 +35,11 @@ final class HistoryController {
     private static final String PAGING =
             " limit is 1 to 500 (default 50); after is the value of next from the previous page.";
 
-    private final HistoryReader history;
+    private final @Nullable HistoryReader history;
     private final Identifiers identifiers;
 
     HistoryController(ObjectProvider<HistoryReader> history, Identifiers identifiers) {
-        this.history = history.getIfAvailable(DisabledHistoryReader::new);
+        this.history = history.getIfAvailable();
         this.identifiers = identifiers;
     }
 
@@ -54,7 +53,7 @@ final class HistoryController {
     @ApiResponse(responseCode = "200", description = "the transaction")
     HistoryView get(@PathVariable String id, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
-        HistoryReader.StoredTransaction storedTransaction = history.find(transaction);
+        HistoryReader.StoredTransaction storedTransaction = requireHistory().find(transaction);
         if (storedTransaction == null) {
             throw Problem.TRANSACTION_UNKNOWN
                     .because("The history does not contain this transaction: it has not completed, completed longer"
@@ -90,15 +89,18 @@ final class HistoryController {
             @RequestParam @Nullable String limit,
             @RequestParam @Nullable String after,
             HttpServletRequest http) {
-        return history.search(new TransactionSearch(
+        TransactionSearch search = new TransactionSearch(
                 timeRange(from, to),
                 Parameters.keyword("status", status, Status::fromWire),
                 Parameters.parseOptional("participant", participant, ParticipantName::new),
                 Parameters.parseOptional("name", name, text -> Texts.validate(text, Texts.MAX_NAME)),
                 Parameters.keyword("reason", reason, AbortReason::fromWire),
-                mayReadAll(http) ? null : Callers.of(http).principal(),
+                Callers.of(http).hasAnyRole(Role.VIEWER)
+                        ? null
+                        : Callers.of(http).principal(),
                 Parameters.limit(limit, DEFAULT_LIMIT, MAX_LIMIT),
-                Parameters.parseOptional("after", after, TransactionId::parse)));
+                Parameters.parseOptional("after", after, TransactionId::parse));
+        return requireHistory().search(search);
     }
 
     @GetMapping("/actions")
@@ -118,18 +120,23 @@ final class HistoryController {
             @RequestParam @Nullable String transaction,
             @RequestParam @Nullable String limit,
             @RequestParam @Nullable String after) {
-        return history.search(new ActionSearch(
+        ActionSearch search = new ActionSearch(
                 timeRange(from, to),
                 Parameters.parseOptional("operator", operator, text -> Texts.validate(text, Texts.MAX_NAME)),
                 Parameters.parseOptional("action", action, text -> Texts.validate(text, Texts.MAX_NAME)),
                 Parameters.parseOptional("transaction", transaction, TransactionId::parse),
                 Parameters.limit(limit, DEFAULT_LIMIT, MAX_LIMIT),
-                Parameters.parseOptional("after", after, ActionId::parse)));
+                Parameters.parseOptional("after", after, TransactionId::parse));
+        return requireHistory().search(search);
     }
 
-    private static boolean mayReadAll(HttpServletRequest http) {
-        Caller caller = Callers.of(http);
-        return caller.isOperator() || caller.roles().contains(Role.VIEWER);
+    private HistoryReader requireHistory() {
+        if (history == null) {
+            throw Problem.HISTORY_OFF.because(
+                    "This node keeps no history: set concordat.history.url to the JDBC URL of a PostgreSQL"
+                            + " database, on every node. Transactions of the last hours are at /v1/transactions.");
+        }
+        return history;
     }
 
     private static TimeRange timeRange(@Nullable String from, @Nullable String to) {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches the history. Methods block for a few seconds at most. Thread-safe.
  *
- * <p>All methods throw a {@link dev.concordat.coordinator.web.problem.ProblemException} if there is no history or its database
- * does not respond.
+ * <p>All methods throw a {@link dev.concordat.coordinator.web.problem.ProblemException} if the database does not
+ * respond.
  */
 interface HistoryReader {
 

@@ -2,13 +2,13 @@ package dev.concordat.coordinator.history;
 
 import dev.concordat.coordinator.history.HistoryQueue.WriteTask;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Finished;
+import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Gatherers;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,14 +99,7 @@ final class HistoryWriter {
         // A position in the future is from before a restore or a rewind of log time, so it proves nothing.
         boolean isInFuture = state.now().isBefore(written);
         LogTime since = isInFuture ? retainedSince : written;
-        Iterator<Finished> finished = state.table().finishedSince(since).iterator();
-        while (finished.hasNext()) {
-            List<Finished> batch = new ArrayList<>();
-            while (batch.size() < BATCH_SIZE && finished.hasNext()) {
-                batch.add(finished.next());
-            }
-            store.write(batch, since);
-        }
+        writeInBatches(state.table().finishedSince(since), since);
         if (isInFuture) {
             store.resetPosition(written, state.now());
         }
@@ -123,11 +116,14 @@ final class HistoryWriter {
         if (until.isBefore(abortsUntil.plus(writeDelay(state)))) {
             return;
         }
-        var aborting = RetainedTransactions.abortingSince(state, abortsUntil, until);
-        for (int i = 0; i < aborting.size(); i += BATCH_SIZE) {
-            store.write(aborting.subList(i, Math.min(i + BATCH_SIZE, aborting.size())), LogTime.ZERO);
-        }
+        writeInBatches(RetainedTransactions.abortingSince(state, abortsUntil, until), LogTime.ZERO);
         abortsUntil = until;
+    }
+
+    private void writeInBatches(Iterable<? extends Decided> transactions, LogTime until) {
+        StreamSupport.stream(transactions.spliterator(), false)
+                .gather(Gatherers.windowFixed(BATCH_SIZE))
+                .forEach(batch -> store.write(batch, until));
     }
 
     private static Duration writeDelay(CoordinatorState state) {

@@ -41,7 +41,7 @@ record PostgresHistoryReader(JdbcClient database, JdbcAggregateOperations aggreg
     @Override
     public HistoryPage search(TransactionSearch search) {
         return read(() -> {
-            WhereClause whereClause = WhereClause.of(search);
+            WhereClause whereClause = new WhereClause(search);
             List<HistoryView> found = database.sql(
                             SELECT + whereClause.conditions() + " order by id desc limit " + (search.limit() + 1))
                     .params(whereClause.parameters())
@@ -51,8 +51,8 @@ record PostgresHistoryReader(JdbcClient database, JdbcAggregateOperations aggreg
             List<HistoryView> items = isLast ? found : found.subList(0, search.limit());
             TimeRange pageRange = isLast
                     ? new TimeRange(search.created().from(), upperBound(search))
-                    : new TimeRange(items.getLast().createdAt(), upperBound(search));
-            return new HistoryPage(items, isLast ? null : items.getLast().transaction(), gaps(pageRange));
+                    : new TimeRange(items.getLast().view().createdAt(), upperBound(search));
+            return new HistoryPage(items, isLast ? null : items.getLast().view().transaction(), gaps(pageRange));
         });
     }
 
@@ -110,7 +110,7 @@ record PostgresHistoryReader(JdbcClient database, JdbcAggregateOperations aggreg
     }
 
     private HistoryView view(ResultSet row, int rowNumber) throws SQLException {
-        return HistoryView.of(
+        return new HistoryView(
                 mapper.readValue(row.getString("view"), TransactionView.class),
                 row.getObject("recorded_at", OffsetDateTime.class).toInstant());
     }

@@ -122,7 +122,7 @@ class HistoryFailoverIT {
         TimeRange always = new TimeRange(null, null);
         TransactionSearch all = new TransactionSearch(always, null, null, null, null, null, 10 * MANY, null);
         return historyNode.site().reader().search(all).items().stream()
-                .map(HistoryView::transaction)
+                .map(item -> item.view().transaction())
                 .toList();
     }
 }

@@ -14,6 +14,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -64,13 +65,15 @@ class HistoryIT {
 
     private List<String> found(TransactionSearch search) {
         return site.reader().search(search).items().stream()
-                .map(HistoryView::transaction)
+                .map(item -> item.view().transaction())
                 .toList();
     }
 
-    private @Nullable HistoryView shown(TransactionId id) {
+    private @Nullable TransactionView shown(TransactionId id) {
         HistoryReader.StoredTransaction storedTransaction = site.reader().find(id);
-        return storedTransaction == null ? null : storedTransaction.transaction();
+        return storedTransaction == null
+                ? null
+                : storedTransaction.transaction().view();
     }
 
     private void awaitRows(int count) {
@@ -107,11 +110,11 @@ class HistoryIT {
     void aTransactionIsShownAsTheCoordinatorsShowedIt() {
         TransactionId id = log.commitNamed("order", "bank-a", "bank-b");
         awaitRows(1);
-        HistoryView view = shown(id);
+        TransactionView view = shown(id);
         assertThat(view).isNotNull();
         assertThat(view)
                 .usingRecursiveComparison()
-                .ignoringFields("recordedAt", "summary")
+                .ignoringFields("summary")
                 .isEqualTo(new dev.concordat.coordinator.rest.ViewMapper(Instant::now).of(log.finished(id)));
         assertThat(shown(log.newId())).isNull();
     }
@@ -121,7 +124,7 @@ class HistoryIT {
         TransactionId id = log.commit("bank-a");
         log.advance(Duration.ofDays(1));
         awaitRows(1);
-        assertThat(shown(id)).extracting(HistoryView::trace).isEqualTo(ManualClockLog.TRACE.traceId());
+        assertThat(shown(id)).extracting(TransactionView::trace).isEqualTo(ManualClockLog.TRACE.traceId());
     }
 
     @Test
@@ -166,7 +169,7 @@ class HistoryIT {
         TransactionId after = null;
         do {
             HistoryPage page = site.reader().search(all(10, after));
-            page.items().forEach(item -> read.add(item.transaction()));
+            page.items().forEach(item -> read.add(item.view().transaction()));
             after = page.next() == null ? null : TransactionId.parse(page.next());
             log.advance(Duration.ofHours(3)).commit("bank-a");
             awaitRows(++rows);
@@ -204,7 +207,7 @@ class HistoryIT {
         log.acknowledge(id);
         awaitRows(1);
         store.write(List.of(early), new LogTime(7));
-        assertThat(shown(id)).extracting(HistoryView::status).isEqualTo("aborted");
+        assertThat(shown(id)).extracting(TransactionView::status).isEqualTo("aborted");
         assertThat(count("select written_until from history_feed")).isGreaterThan(7);
     }
 
@@ -215,9 +218,9 @@ class HistoryIT {
         TransactionId good = log.commitNamed("good", "bank-a");
         TransactionId bad = log.commitNamed("bad", "bank-a");
         awaitRows(2);
-        assertThat(shown(good)).extracting(HistoryView::name).isEqualTo("good");
-        assertThat(shown(bad)).extracting(HistoryView::name).isNull();
-        assertThat(shown(bad)).extracting(HistoryView::status).isEqualTo("committed");
+        assertThat(shown(good)).extracting(TransactionView::name).isEqualTo("good");
+        assertThat(shown(bad)).extracting(TransactionView::name).isNull();
+        assertThat(shown(bad)).extracting(TransactionView::status).isEqualTo("committed");
     }
 
     @Test
@@ -396,8 +399,8 @@ class HistoryIT {
         TransactionId after = null;
         do {
             HistoryPage page = site.reader().search(all(500, after));
-            page.items()
-                    .forEach(item -> assertThat(read.add(item.transaction())).isTrue());
+            page.items().forEach(item -> assertThat(read.add(item.view().transaction()))
+                    .isTrue());
             after = page.next() == null ? null : TransactionId.parse(page.next());
         } while (after != null);
         assertThat(read).isEqualTo(ended);
@@ -442,7 +445,7 @@ class HistoryIT {
                 .containsExactly(retry);
         HistoryReader.ActionPage first = site.reader().search(new ActionSearch(always, null, null, null, 1, null));
         assertThat(first.next()).isNotNull();
-        assertThat(actions(new ActionSearch(always, null, null, null, 1, ActionId.parse("" + first.next()))))
+        assertThat(actions(new ActionSearch(always, null, null, null, 1, TransactionId.parse("" + first.next()))))
                 .containsExactly(retry);
     }
 
@@ -476,6 +479,6 @@ class HistoryIT {
         log.apply(new Command.Resolve(
                 id, new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "nul \u0000", "ann")));
         awaitRows(1);
-        assertThat(shown(id)).extracting(HistoryView::status).isEqualTo("committed");
+        assertThat(shown(id)).extracting(TransactionView::status).isEqualTo("committed");
     }
 }
