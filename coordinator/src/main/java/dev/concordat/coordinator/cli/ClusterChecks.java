@@ -94,8 +94,7 @@ final class ClusterChecks {
                 findings.add(ClusterFinding.warning(
                         backlog.participant(),
                         pluralize(backlog.branches(), "branch") + " decided but not executed there, the oldest for "
-                                + Ages.since(backlog.since(), now) + describeImpact(backlog)
-                                + (backlog.lastError() == null ? "." : ": " + backlog.lastError() + "."),
+                                + describeWait(backlog, now),
                         NextStep.of("See the oldest, and what to do about it:", "show", backlog.oldest())));
             }
         }
@@ -111,10 +110,12 @@ final class ClusterChecks {
                 + (backlog.cancels() == 0 ? "" : ", or whose cancel has failed") + ": an operator must check the data.";
     }
 
-    private static String describeImpact(ParticipantBacklog backlog) {
-        return backlog.cancels() == backlog.branches()
+    private static String describeWait(ParticipantBacklog backlog, Instant now) {
+        String impact = backlog.cancels() == backlog.branches()
                 ? ", so the earlier steps of their sagas wait"
                 : ", with their locks held";
+        String error = backlog.lastError() == null ? "" : ": " + backlog.lastError();
+        return Ages.since(backlog.since(), now) + impact + error + ".";
     }
 
     static boolean isOverdue(ParticipantBacklog backlog, Instant now) {
@@ -158,8 +159,7 @@ final class ClusterChecks {
         return ClusterFinding.warning(
                 backlog.participant(),
                 "No instance of it is up, and it owes " + pluralize(backlog.branches(), "branch") + ", the oldest for "
-                        + Ages.since(backlog.since(), now) + describeImpact(backlog)
-                        + (backlog.lastError() == null ? "." : ": " + backlog.lastError() + "."),
+                        + describeWait(backlog, now),
                 NextStep.of(
                         "Start it: it registers automatically and receives its pending decisions. If it cannot be"
                                 + " restarted, see the oldest:",

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.cli;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.Invocation;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Formats the output that several commands share. */
 final class ClusterReport {
@@ -20,8 +21,6 @@ final class ClusterReport {
     }
 
     static String findings(List<ClusterFinding> findings, Invocation invocation) {
-        StringBuilder text = new StringBuilder();
-        findings.forEach(clusterFinding -> text.append("\n").append(clusterFinding.text(invocation)));
-        return text.toString();
+        return findings.stream().map(finding -> "\n" + finding.text(invocation)).collect(Collectors.joining());
     }
 }

@@ -77,16 +77,13 @@ final class DoctorCommand implements ShellCommand {
     }
 
     private static ParticipantReading participant(JsonNode node) {
-        JsonNode instances = node.path("instances");
-        long up = instances
+        long up = node.path("instances")
                 .valueStream()
                 .filter(instance -> instance.path("up").asBoolean(false))
                 .count();
         return new ParticipantReading(
                 node.path("participant").asString(""),
-                instances.size(),
                 (int) up,
-                node.path("inDoubt").asInt(0),
                 node.path("circuit").asString("closed").toLowerCase(Locale.ROOT));
     }
 }

@@ -188,10 +188,10 @@ class ClusterChecksTest {
         void downParticipantIsAWarningIfItHasPendingBranches() {
             assertThat(ClusterChecks.checkParticipants(
                             List.of(
-                                    new ParticipantReading("a", 1, 1, 5, "closed"),
-                                    new ParticipantReading("b", 1, 0, 0, "closed"),
-                                    new ParticipantReading("c", 1, 0, 2, "open"),
-                                    new ParticipantReading("d", 1, 1, 0, "open")),
+                                    new ParticipantReading("a", 1, "closed"),
+                                    new ParticipantReading("b", 0, "closed"),
+                                    new ParticipantReading("c", 0, "open"),
+                                    new ParticipantReading("d", 1, "open")),
                             List.of(new ParticipantBacklog(
                                     "c", 2, 0, 0, NOW.minusSeconds(5), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone")),
                             NOW))

@@ -19,15 +19,7 @@ public final class Unpack {
     static final String CACHE = "coordinator.aot";
     private static final int EXTRACT_SECONDS = 180;
 
-    private final Path jar;
-    private final Path target;
-    private final PrintStream progress;
-
-    private Unpack(Path jar, Path target, PrintStream progress) {
-        this.jar = jar;
-        this.target = target;
-        this.progress = progress;
-    }
+    private Unpack() {}
 
     /**
      * Unpacks the jar and creates the cache. Takes up to a minute on a slow machine.
@@ -46,7 +38,7 @@ public final class Unpack {
         }
         Path target = to.toAbsolutePath().normalize();
         try (UnpackDirectory unpackDirectory = UnpackDirectory.claim(target)) {
-            Path start = new Unpack(jar, target, progress).run(demo);
+            Path start = run(jar, target, demo, progress);
             unpackDirectory.finish();
             return "@" + start;
         } catch (IOException e) {
@@ -59,9 +51,10 @@ public final class Unpack {
         }
     }
 
-    private Path run(boolean demo) throws IOException, InterruptedException {
+    private static Path run(Path jar, Path target, boolean demo, PrintStream progress)
+            throws IOException, InterruptedException {
         progress.println("1 of 3: unpacking");
-        extract();
+        extract(jar, target);
         try (TrainingRun training = new TrainingRun(target, target.resolve(jar.getFileName()))) {
             progress.println(
                     "2 of 3: training run of " + TrainingRun.TRANSACTIONS + " transactions on a temporary node");
@@ -73,7 +66,7 @@ public final class Unpack {
     }
 
     /** Extracts the jar with Spring Boot's bundled tool, which needs {@code --force} for a non-empty directory. */
-    private void extract() throws IOException, InterruptedException {
+    private static void extract(Path jar, Path target) throws IOException, InterruptedException {
         Process tool = new ProcessBuilder(
                         java(),
                         "-Djarmode=tools",

@@ -76,13 +76,9 @@ public final class Audit {
                         out.flush();
                         return audits.exitCode();
                     }
-                    AuditResult auditResult = audit(
-                            auditOptions.withTarget(
-                                    auditOptions.targets().size() == 1
-                                            ? auditOptions.targets().getFirst()
-                                            : targets.getFirst()),
-                            secrets,
-                            err);
+                    ClusterTarget target =
+                            (auditOptions.targets().size() == 1 ? auditOptions.targets() : targets).getFirst();
+                    AuditResult auditResult = audit(auditOptions.withTarget(target), secrets, err);
                     out.print(auditOptions.json() ? JsonReport.of(auditResult) + "\n" : TextReport.of(auditResult));
                     out.flush();
                     return auditResult.verdict().exitCode();

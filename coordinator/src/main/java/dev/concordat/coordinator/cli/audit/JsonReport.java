@@ -9,24 +9,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Formats the audit result as JSON. Fields may be added but are never renamed; absent ones are omitted. */
 final class JsonReport {
 
-    private static final JsonMapper JSON =
-            JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
-
     private JsonReport() {}
 
     static String of(AuditResult auditResult) {
-        return JSON.writeValueAsString(tree(auditResult));
+        return tree(auditResult).toPrettyString();
     }
 
     static ObjectNode tree(AuditResult auditResult) {
-        ObjectNode root = JSON.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("cluster", auditResult.evidence().cluster());
         root.put("at", auditResult.evidence().at().toString());
         Instant purgedBefore = auditResult.evidence().purge().before();
@@ -79,15 +75,10 @@ final class JsonReport {
         if (subject.transaction() != null) {
             node.put("transaction", subject.transaction().value());
         }
-        if (subject.branch() != null) {
-            node.put("branch", subject.branch());
-        }
-        if (subject.participant() != null) {
-            node.put("participant", subject.participant());
-        }
-        if (subject.database() != null) {
-            node.put("database", subject.database());
-        }
+        node.put("branch", subject.branch());
+        node.put("participant", subject.participant());
+        node.put("database", subject.database());
+        node.removeNulls();
         if (finding.age() != null) {
             node.put("ageSeconds", seconds(finding.age()));
         }

@@ -15,15 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reports each transaction whose decision a restore has lost, with the SQL that completes it. */
 final class LostReport {
-
-    private static final JsonMapper JSON =
-            JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
     private final Evidence evidence;
     private final @Nullable Instant lostUntil;
@@ -153,7 +149,7 @@ final class LostReport {
     }
 
     String json() {
-        ObjectNode root = JSON.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("cluster", evidence.cluster());
         if (lostUntil != null) {
             root.put("lostUntil", lostUntil.toString());
@@ -161,7 +157,7 @@ final class LostReport {
         gaps.forEach(root.putArray("incomplete")::add);
         var transactions = root.putArray("transactions");
         losses.forEach(lostDecision -> describe(transactions.addObject(), lostDecision));
-        return JSON.writeValueAsString(root);
+        return root.toPrettyString();
     }
 
     private void describe(ObjectNode node, LostDecision lostDecision) {

@@ -113,21 +113,14 @@ public final class ClusterClient {
     /** Sends a request with a JSON body, which must be safe to repeat. */
     public CoordinatorResponse send(String method, String path, String field, String body) {
         return withFailover(url -> parseResponse(
-                url,
-                field,
-                call(request(url, path, true)
-                        .header("Content-Type", "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build())));
+                url, field, call(jsonRequest(url, method, path, body).build())));
     }
 
     /** Sends an idempotent JSON request with the starter's {@code Accept} header. The response may be an empty object. */
     public CoordinatorResponse send(String method, String path, String body) {
         return withFailover(url -> {
-            HttpResponse<byte[]> response = call(request(url, path, true)
+            HttpResponse<byte[]> response = call(jsonRequest(url, method, path, body)
                     .setHeader("Accept", "application/json, application/problem+json")
-                    .header("Content-Type", "application/json")
-                    .method(method, HttpRequest.BodyPublishers.ofString(body))
                     .build());
             return parseResponse(url, response.statusCode(), response.body());
         });
@@ -220,6 +213,12 @@ public final class ClusterClient {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(url.resolve(path)).header("Accept", "application/json, */*");
         return withToken && token != null ? request.header("Authorization", "Bearer " + token) : request;
+    }
+
+    private HttpRequest.Builder jsonRequest(URI url, String method, String path, String body) {
+        return request(url, path, true)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
     }
 
     private HttpResponse<byte[]> call(HttpRequest request) throws IOException, TimeoutException {
