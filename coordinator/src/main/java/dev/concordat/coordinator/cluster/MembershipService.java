@@ -53,7 +53,7 @@ final class MembershipService {
         // An earlier request may have removed the member and failed before deleting its URL.
         boolean partlyRemoved = removed instanceof MembershipChange.NotMember && urls.of(node) != null;
         requireDone(node, partlyRemoved ? new MembershipChange.Done(false) : removed);
-        urls.forget(node);
+        coordinator.forgetNode(node);
         LOGGER.atInfo().addKeyValue("node", node).log("Member removed");
     }
 

@@ -83,9 +83,4 @@ final class NodeUrls {
     boolean isRemoved(String node) {
         return coordinator.read().directory().find(ReservedNames.REMOVED_NODES, node) != null;
     }
-
-    /** Deletes the announcement of a node that has left the cluster permanently. */
-    void forget(String node) {
-        coordinator.forgetNode(node);
-    }
 }

@@ -23,7 +23,7 @@ final class ConfiguredSslBundles {
     }
 
     @FunctionalInterface
-    private interface BundleOpener {
+    interface BundleOpener {
         ReloadingSslContext open(String name) throws InvalidBundleException;
     }
 
@@ -73,8 +73,7 @@ final class ConfiguredSslBundles {
                 && ssl.getClientAuth() != Ssl.ClientAuth.NONE;
     }
 
-    private static @Nullable ReloadingSslContext open(
-            String property, @Nullable String name, BundleOpener bundleOpener) {
+    static @Nullable ReloadingSslContext open(String property, @Nullable String name, BundleOpener bundleOpener) {
         if (name == null) {
             return null;
         }

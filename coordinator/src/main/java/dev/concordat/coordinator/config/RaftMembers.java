@@ -7,9 +7,9 @@ import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the Raft members from the properties. */
 final class RaftMembers {
@@ -21,6 +21,7 @@ final class RaftMembers {
     /** Commas, or the blanks and line breaks of a multi-line YAML text. */
     private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*|(?<=[0-9])\\s+(?![\\s=])");
 
+    private static final Pattern HOST_AND_PORT = Pattern.compile("([^\\s/;=]+):([0-9]{1,5})");
     private static final int MAX_PORT = 65_535;
 
     private final ConcordatProperties properties;
@@ -156,22 +157,13 @@ final class RaftMembers {
     }
 
     private static RaftOptions.Member member(String property, String node, String address) {
-        Integer port = port(address);
-        if (port == null) {
+        Matcher parts = HOST_AND_PORT.matcher(address);
+        int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
+        if (port < 1 || port > MAX_PORT) {
             throw new InvalidConfigurationException(
                     property, "'" + address + "' is not of the form host:port", "Write for example 127.0.0.1:8801");
         }
-        return new RaftOptions.Member(node, address.substring(0, address.lastIndexOf(':')), port);
-    }
-
-    private static @Nullable Integer port(String address) {
-        int colon = address.lastIndexOf(':');
-        String digits = address.substring(colon + 1);
-        if (colon < 1 || !address.matches("[^\\s/;=]+") || !digits.matches("[0-9]{1,5}")) {
-            return null;
-        }
-        int port = Integer.parseInt(digits);
-        return port >= 1 && port <= MAX_PORT ? port : null;
+        return new RaftOptions.Member(node, parts.group(1), port);
     }
 
     private static int freePort() {

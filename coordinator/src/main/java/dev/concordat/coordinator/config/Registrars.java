@@ -5,7 +5,6 @@ import dev.concordat.coordinator.discovery.EtcdRegistrar;
 import dev.concordat.coordinator.discovery.Registrar;
 import dev.concordat.coordinator.discovery.ZooKeeperRegistrar;
 import dev.concordat.coordinator.security.SecretFile;
-import dev.concordat.coordinator.tls.InvalidBundleException;
 import dev.concordat.coordinator.tls.ReloadingSslContext;
 import dev.concordat.protocol.internal.discovery.Etcd;
 import dev.concordat.protocol.internal.discovery.RegistryHttp;
@@ -108,13 +107,8 @@ final class Registrars {
     }
 
     private @Nullable ReloadingSslContext tls() {
-        String name = properties.sslBundle();
-        try {
-            return name == null ? null : ReloadingSslContext.ofClient(bundles, name);
-        } catch (InvalidBundleException fault) {
-            throw new InvalidConfigurationException(
-                    PREFIX + "ssl-bundle", String.valueOf(fault.getMessage()), fault.remedy());
-        }
+        return ConfiguredSslBundles.open(
+                PREFIX + "ssl-bundle", properties.sslBundle(), name -> ReloadingSslContext.ofClient(bundles, name));
     }
 
     private @Nullable Supplier<String> token() {

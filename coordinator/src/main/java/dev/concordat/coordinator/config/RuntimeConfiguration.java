@@ -21,6 +21,7 @@ import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.SagaLimits;
 import dev.concordat.coordinator.runtime.TransactionAdmission;
+import dev.concordat.coordinator.runtime.UndecidedBranches;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -89,6 +90,11 @@ class RuntimeConfiguration {
     }
 
     @Bean
+    TransactionAdmission transactionAdmission(NodeVitals vitals, AdmissionLimiter admissionLimiter) {
+        return new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter);
+    }
+
+    @Bean
     LockWatch lockWatch(ReplicatedLog log, AppliedFeed feed) {
         LockWatch watch = new LockWatch(log::applied);
         feed.subscribe(watch);
@@ -104,8 +110,7 @@ class RuntimeConfiguration {
     LockService lockService(
             LogAccess log,
             LockWatch watch,
-            NodeVitals vitals,
-            AdmissionLimiter admissionLimiter,
+            TransactionAdmission admission,
             InstantSource clock,
             Polls polls,
             PollMode pollMode,
@@ -113,11 +118,17 @@ class RuntimeConfiguration {
         return new LockService(
                 log,
                 watch,
-                new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter),
+                admission,
                 clock,
                 new LockRequestLimiter(
                         new OldGeneration().maxBytes(), () -> polls.openCount() / pollMode.pollsPerRequest()),
                 settings.maxLockTtl());
+    }
+
+    /** Exposes the tracker that the API, the console and the meters share. */
+    @Bean
+    UndecidedBranches undecidedBranches(Coordinator coordinator) {
+        return coordinator.undecided();
     }
 
     @Bean
@@ -127,14 +138,7 @@ class RuntimeConfiguration {
             VotingRound voting,
             CompletionWatch completions,
             InstantSource clock,
-            NodeVitals vitals,
-            AdmissionLimiter admissionLimiter) {
-        return new Coordinator(
-                log,
-                proposer,
-                voting,
-                completions,
-                clock,
-                new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter));
+            TransactionAdmission admission) {
+        return new Coordinator(log, proposer, voting, completions, clock, admission);
     }
 }

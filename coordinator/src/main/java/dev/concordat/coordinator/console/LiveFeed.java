@@ -154,10 +154,6 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
 
     /** Ends the streams before the graceful shutdown, which would otherwise wait for them forever. */
     @EventListener(ContextClosedEvent.class)
-    void stop() {
-        close();
-    }
-
     @Override
     public void close() {
         loop.close();

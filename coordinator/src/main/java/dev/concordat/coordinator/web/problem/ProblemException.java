@@ -31,10 +31,6 @@ public final class ProblemException extends RuntimeException {
         return new ProblemException(problem, detail, transaction, abortReason);
     }
 
-    String detail() {
-        return detail;
-    }
-
     public Problem problem() {
         return problem;
     }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.web.problem;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.apache.catalina.connector.Request;
@@ -16,7 +17,9 @@ public final class ProblemReportValve extends ErrorReportValve {
 
     private static final int FIRST_ERROR = 400;
 
-    private final JsonMapper mapper = new JsonMapper();
+    private final JsonMapper mapper = JsonMapper.builder()
+            .changeDefaultPropertyInclusion(always -> JsonInclude.Value.ALL_NON_NULL)
+            .build();
 
     @Override
     protected void report(Request request, Response response, @Nullable Throwable failure) {
@@ -27,7 +30,8 @@ public final class ProblemReportValve extends ErrorReportValve {
         ProblemException problem = ProblemAdvice.ofStatus(status);
         try {
             HttpServletResponse servletResponse = response.getResponse();
-            ProblemWriter.send(problem, mapper.writeValueAsBytes(ProblemWriter.fields(problem)), servletResponse);
+            ProblemWriter.send(
+                    problem, mapper.writeValueAsBytes(problem.view(null, new HistoryLink(false))), servletResponse);
         } catch (IOException | IllegalStateException e) {
             container.getLogger().debug("Could not send the problem response", e);
         }

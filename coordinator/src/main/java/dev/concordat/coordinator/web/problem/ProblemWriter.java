@@ -85,17 +85,6 @@ public final class ProblemWriter {
         return problem == Problem.OVERLOADED ? RETRY_AFTER_POLICY.nextDelaySeconds(System.nanoTime()) : 1;
     }
 
-    /** Returns the fields of a problem that concerns no transaction. */
-    static Map<String, Object> fields(ProblemException exception) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        Problem problem = exception.problem();
-        fields.put("type", problem.type());
-        fields.put("title", problem.title());
-        fields.put("status", problem.status());
-        fields.put("detail", exception.detail());
-        return fields;
-    }
-
     private static @Nullable TransactionId transactionIn(HttpServletRequest request) {
         Matcher path = TRANSACTION_IN_PATH.matcher(request.getRequestURI());
         if (!path.matches()) {
