@@ -82,9 +82,6 @@ record CutClient(ClusterClient first, List<ClusterClient> others) {
         if (response.slug().equals("not-found")) {
             throw new ClientFailure("These coordinators do not support snapshots", "Upgrade all of them");
         }
-        if (response.isProblem()) {
-            throw response.failure();
-        }
-        return Json.wire().read(response.body().toString(), type);
+        return Json.wire().read(response.result().toString(), type);
     }
 }

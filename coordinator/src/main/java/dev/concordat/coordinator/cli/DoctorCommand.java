@@ -66,10 +66,7 @@ final class DoctorCommand implements ShellCommand {
 
     private static List<ParticipantReading> participants(Session session) {
         var response = session.coordinators().get("v1/participants", "participants");
-        if (response.isProblem()) {
-            throw response.failure();
-        }
-        return response.body()
+        return response.result()
                 .path("participants")
                 .valueStream()
                 .map(DoctorCommand::participant)

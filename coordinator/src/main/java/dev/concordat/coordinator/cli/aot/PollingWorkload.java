@@ -58,9 +58,6 @@ final class PollingWorkload {
     }
 
     private static JsonNode bodyOf(CoordinatorResponse response) {
-        if (response.isProblem()) {
-            throw response.failure();
-        }
-        return response.body();
+        return response.result();
     }
 }

@@ -60,10 +60,7 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
 
     private static Optional<TransactionView> newest(ClusterClient clusterClient, String query) {
         CoordinatorResponse page = clusterClient.get("v1/transactions?limit=1" + query, "items");
-        if (page.isProblem()) {
-            throw page.failure();
-        }
-        return page.body().path("items").valueStream().findFirst().map(TransactionReader::view);
+        return page.result().path("items").valueStream().findFirst().map(TransactionReader::view);
     }
 
     /** A timed lock belongs to no transaction. A version without locks returns 404. */

@@ -76,10 +76,7 @@ public final class ClusterClient {
     /** Returns the time up to which a restore may have lost decisions; null if the cluster was never restored. */
     public @Nullable Instant lostUntil() {
         CoordinatorResponse response = get("v1/cluster", "members");
-        if (response.isProblem()) {
-            throw response.failure();
-        }
-        String time = response.body().path("lostUntil").asString("");
+        String time = response.result().path("lostUntil").asString("");
         return time.isEmpty() ? null : Instant.parse(time);
     }
 

@@ -16,6 +16,14 @@ public record CoordinatorResponse(int status, JsonNode body) {
         return status >= MIN_ERROR_STATUS;
     }
 
+    /** Returns the body of a result, and throws the {@link #failure} of a problem. */
+    public JsonNode result() {
+        if (isProblem()) {
+            throw failure();
+        }
+        return body;
+    }
+
     /** Returns the problem's slug; empty if it is not a coordinator's problem. */
     public String slug() {
         return ProblemType.slugOf(body.path("type").asString(""));

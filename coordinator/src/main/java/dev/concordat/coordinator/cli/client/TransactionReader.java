@@ -88,7 +88,7 @@ public final class TransactionReader {
         for (int page = 0; page < limit / PAGE_SIZE; page++) {
             JsonNode body = clusterClient
                     .get("v1/transactions?limit=" + PAGE_SIZE + "&" + query + after, "items")
-                    .body();
+                    .result();
             for (JsonNode item : body.path("items")) {
                 TransactionView view = view(item);
                 if (new TransactionId(view.transaction()).createdAt().isBefore(since)) {

@@ -202,4 +202,10 @@ class ClusterClientTest {
                         "/v1/transactions?limit=500&status=aborting null",
                         "/v1/transactions?limit=500&status=committed null");
     }
+
+    @Test
+    void rejectedListingIsNotAnEmptyOne() {
+        assertThatThrownBy(with(null, node(problem(400, "invalid-request")))::undelivered)
+                .isInstanceOf(ClientFailure.class);
+    }
 }
