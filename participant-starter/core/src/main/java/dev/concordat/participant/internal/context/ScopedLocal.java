@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** A thread-local value that is set for the duration of a block, and leaves nothing on the thread afterwards. */
 final class ScopedLocal<T> {
 
+    @SuppressWarnings("ThreadLocalUsage") // Each instance is in a static field.
     private final ThreadLocal<@Nullable T> local = new ThreadLocal<>();
 
     @Nullable
