@@ -53,6 +53,8 @@ final class AnnotationConflicts {
                                 Stream.of(annotation.locks()),
                                 Stream.of(annotation.idempotencyKey(), annotation.resume()))
                         .filter(text -> !text.isEmpty())
+                        // An assignment may define a variable for the later expressions.
+                        .takeWhile(text -> !text.contains("="))
                         .forEach(text -> addFailureOf(location, () -> names.check(text)));
             }
             if (OptionRules.action(annotation.propagation(), CallerState.NONE) != CallPlan.Action.RUN_WITHOUT) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.annotation;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -47,7 +48,9 @@ record ExpressionNames(Method method, Class<?> type) {
     }
 
     private boolean isProperty(String name) {
-        return ReflectionUtils.findField(type, name) != null
+        // The class of a lazy bean may not be known yet.
+        return Modifier.isAbstract(type.getModifiers())
+                || ReflectionUtils.findField(type, name) != null
                 || Arrays.stream(type.getMethods())
                         .anyMatch(getter -> getter.getParameterCount() == 0
                                 && StringUtils.endsWithIgnoreCase(getter.getName(), name));

@@ -49,9 +49,7 @@ class AnnotationConflictsTest {
         @GlobalTransactional(idempotencyKey = "#id", locks = "'a'", timeout = "1s", propagation = Propagation.NEVER)
         void threeConflicts();
 
-        @GlobalTransactional(
-                idempotencyKey = "#typo",
-                locks = {"customer", "'a' + #p1.id"})
+        @GlobalTransactional(idempotencyKey = "#typo", locks = "'a' + #p1.id")
         void misspelt(String id);
     }
 
@@ -60,6 +58,9 @@ class AnnotationConflictsTest {
 
     @GlobalTransactional
     static class ReactiveClass {
+        @GlobalTransactional(locks = "customer")
+        public void unquoted() {}
+
         public Flux<String> all() {
             return Flux.empty();
         }
@@ -85,7 +86,7 @@ class AnnotationConflictsTest {
 
         @GlobalTransactional(
                 idempotencyKey = "#absent ?: #a0[0]",
-                locks = {"channel", "#ids.![#root.channel + #this + empty]"})
+                locks = {"channel", "#ids.![#root.channel + #this + empty]", "#first = #ids[0]", "#first"})
         public void expressions(String[] ids) {}
 
         @GlobalTransactional(snapshot = "bank", propagation = Propagation.MANDATORY)
@@ -105,7 +106,6 @@ class AnnotationConflictsTest {
         "reactive, returns a Mono",
         "misspelt, #typo is no parameter",
         "misspelt, #p1 is no parameter",
-        "misspelt, customer is no property",
         "malformed, The idempotency key of",
         "malformed, The locks of",
         "malformed, The saga id of",
@@ -126,7 +126,8 @@ class AnnotationConflictsTest {
         start(Usable.class, StrictMode.ON);
 
         assertThatThrownBy(() -> start(AnnotatedClass.class, StrictMode.ON)).hasMessageContaining("AnnotatedClass");
-        assertThatThrownBy(() -> start(ReactiveClass.class, StrictMode.ON)).hasMessageContaining("returns a Flux");
+        assertThatThrownBy(() -> start(ReactiveClass.class, StrictMode.ON))
+                .hasMessageContainingAll("returns a Flux", "customer is no property");
     }
 
     private static void start(Class<?> lazyBean, StrictMode mode) {
