@@ -5,16 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.context.Overloads;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import org.aopalliance.intercept.MethodInterceptor;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 class LocalWorksTest {
@@ -53,19 +55,27 @@ class LocalWorksTest {
         assertThat(LocalWorkResolver.current().definition()).isEqualTo("com.example.Accounts.debit");
     }
 
-    interface Accounts {
-        LocalWork save(String name);
+    static class Accounts implements Function<String, LocalWork> {
+        @Override
+        public LocalWork apply(String name) {
+            return LocalWorkResolver.current();
+        }
 
-        LocalWork save(int id);
+        public LocalWork apply(int id) {
+            return LocalWorkResolver.current();
+        }
     }
 
     @Test
-    void overloadIsNotARetry() {
-        begin("com.example.Accounts.save");
-        Accounts accounts =
-                ProxyFactory.getProxy(Accounts.class, (MethodInterceptor) call -> LocalWorkResolver.current());
+    void overloadIsNotARetryButTheSameMethodThroughItsInterfaceIs() {
+        begin("com.example.Accounts.apply");
+        ProxyFactory proxy = new ProxyFactory(new Accounts());
+        proxy.setProxyTargetClass(true);
+        proxy.addAdvisor(new DefaultPointcutAdvisor(new Overloads(), new Overloads()));
+        Accounts accounts = (Accounts) proxy.getProxy();
+        Function<String, LocalWork> generic = accounts;
 
-        assertThat(accounts.save("a")).isEqualTo(accounts.save("b")).isNotEqualTo(accounts.save(1));
+        assertThat(accounts.apply("a")).isEqualTo(generic.apply("b")).isNotEqualTo(accounts.apply(1));
     }
 
     /** A connection wrapper of an unknown library. */
@@ -73,7 +83,10 @@ class LocalWorksTest {
         private final IndependentPackages library = new IndependentPackages(List.of(Library.class.getName()));
 
         @Override
-        public Object invoke(Object proxy, Method method, Object[] arguments) {
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws SQLException {
+            if (method.getName().equals("isClosed")) {
+                return new Library((Connection) proxy).isRecognized();
+            }
             return method.getName().equals("isReadOnly")
                     ? library.isCaller()
                     : LocalWorkResolver.current().definition();
@@ -94,6 +107,7 @@ class LocalWorksTest {
         assertThat(connection.getSchema()).contains("connectionWrapperHides");
         assertThat(connection.isReadOnly()).isFalse();
         assertThat(new Library(connection).isRecognized()).isTrue();
+        assertThat(connection.isClosed()).as("a library that the wrapper calls").isTrue();
     }
 
     private static void begin(String name) {

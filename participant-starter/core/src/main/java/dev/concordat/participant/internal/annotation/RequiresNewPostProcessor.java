@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.Overloads;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.RequiresNew;
 import java.lang.reflect.Method;
@@ -31,6 +32,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * Spring's transaction advisor sets the mark, and one inside it clears the mark. This post-processor runs after those
  * that create proxies and before the one for {@code @GlobalTransactional}, whose advisor is placed directly outside the
  * local transaction and therefore inside the marking advisor.
+ * It also adds {@link Overloads}.
  */
 public final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
 
@@ -85,6 +87,8 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
         }
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new ClearingInterceptor()));
         advised.addAdvisor(position, new DefaultPointcutAdvisor(pointcut, new MarkingInterceptor(logged)));
+        Overloads overloads = new Overloads();
+        advised.addAdvisor(position, new DefaultPointcutAdvisor(overloads, overloads));
     }
 
     /** Matches only {@code REQUIRES_NEW} methods, so that other methods are unaffected. */

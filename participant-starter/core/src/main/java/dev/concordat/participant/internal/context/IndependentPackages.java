@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.context;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.transaction.TransactionManager;
@@ -60,8 +59,6 @@ public final class IndependentPackages {
     /** The built-in libraries only. */
     public static final IndependentPackages DEFAULTS = new IndependentPackages(List.of());
 
-    private static final int MAX_FRAMES = 64;
-
     private final List<String> packages;
     private final ClassValue<Boolean> frameworkClasses = new ClassValue<>() {
         @Override
@@ -113,16 +110,13 @@ public final class IndependentPackages {
     public boolean acquiresConnectionFrom(Class<?> source) {
         Predicate<Class<?>> beginsTransactions = type ->
                 TransactionManager.class.isAssignableFrom(type) || TransactionOperations.class.isAssignableFrom(type);
-        return (!packages.isEmpty() && isIn(packages, JdbcCallers.nearest(source, beginsTransactions, MAX_FRAMES)))
+        return (!packages.isEmpty() && JdbcCallers.isCaller(name -> isIn(packages, name), source, beginsTransactions))
                 || (SHEDLOCK_PRESENT && isNearestCallerIn(List.of(SHEDLOCK)));
     }
 
     private boolean isNearestCallerIn(List<String> names) {
-        return !names.isEmpty() && isIn(names, JdbcCallers.nearest(frameworkClasses::get, MAX_FRAMES));
-    }
-
-    private static boolean isIn(List<String> prefixes, Optional<StackWalker.StackFrame> caller) {
-        return caller.isPresent() && isIn(prefixes, caller.get().getClassName());
+        return !names.isEmpty()
+                && JdbcCallers.isCaller(name -> isIn(names, name), JdbcCallers.ANY_OBJECT, frameworkClasses::get);
     }
 
     private static boolean isIn(List<String> prefixes, String name) {

@@ -3,8 +3,7 @@ package dev.concordat.participant.internal.context;
 import dev.concordat.participant.internal.branch.LocalWork;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
-import org.springframework.aop.SpringProxy;
+import java.util.regex.Pattern;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -30,9 +29,12 @@ public final class LocalWorkResolver {
 
     private static final List<String> RETRY_LIBRARIES = List.of(
             "org.springframework.core.retry.",
-            "org.springframework.retry.",
+            "org.springframework.retry.support.RetryTemplate",
             "io.github.resilience4j.retry.",
             "dev.failsafe.internal.RetryPolicyExecutor");
+
+    private static final Pattern LIBRARY_TEMPLATES =
+            Pattern.compile("org\\.(jooq|jdbi)\\..*\\.(transactionResult0?|inTransaction)");
 
     private static final ScopedLocal<Boolean> TOLERATED = new ScopedLocal<>();
 
@@ -43,7 +45,7 @@ public final class LocalWorkResolver {
         boolean active = TransactionSynchronizationManager.isActualTransactionActive();
         String name = TransactionSynchronizationManager.getCurrentTransactionName();
         return new LocalWork(
-                active && name != null ? qualify(name) : caller(active),
+                active && name != null ? qualify(name) : caller(active || isInLibraryTemplate()),
                 TOLERATED.get() != null || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()),
                 mayBeRetry());
     }
@@ -80,21 +82,7 @@ public final class LocalWorkResolver {
      * would otherwise be ambiguous.
      */
     private static String qualify(String name) {
-        return isFrameworkClass(name) ? name + " at " + caller(true) : name + parametersOf(name);
-    }
-
-    /** Overloads share Spring's name of a transaction, so their parameters are read from the frame of the proxy. */
-    private static String parametersOf(String name) {
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.filter(frame -> SpringProxy.class.isAssignableFrom(frame.getDeclaringClass())
-                                && name.endsWith("." + frame.getMethodName()))
-                        .findFirst())
-                .filter(frame -> Stream.of(frame.getDeclaringClass().getDeclaredMethods())
-                                .filter(method -> method.getName().equals(frame.getMethodName()))
-                                .count()
-                        > 1)
-                .map(frame -> frame.getMethodType().toString())
-                .orElse("");
+        return isFrameworkClass(name) ? name + " at " + caller(true) : name + Overloads.parametersOf(name);
     }
 
     /**
@@ -103,13 +91,21 @@ public final class LocalWorkResolver {
      * different lines of one method.
      */
     private static String caller(boolean byTemplate) {
-        return JdbcCallers.nearest(type -> isFrameworkClass(type.getName()), Integer.MAX_VALUE)
+        return JdbcCallers.nearest(type -> isFrameworkClass(type.getName()))
                 .map(frame -> frame.getClassName() + "." + frame.getMethodName()
                         + (byTemplate ? ":" + frame.getLineNumber() : ""))
                 .orElse("");
     }
 
-    private static boolean isFrameworkClass(String type) {
+    /** Whether jOOQ or Jdbi ends the transaction of a callback, as a template does. */
+    private static boolean isInLibraryTemplate() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> LIBRARY_TEMPLATES
+                        .matcher(frame.getClassName() + "." + frame.getMethodName())
+                        .matches()));
+    }
+
+    static boolean isFrameworkClass(String type) {
         return FRAMEWORK_PACKAGES.stream().anyMatch(type::startsWith);
     }
 

@@ -90,8 +90,11 @@ final class StackFrames {
     private static final String INTERNAL = "dev.concordat.participant.internal.";
 
     /** The starter's classes that run the application's tasks, as opposed to the starter's own. */
-    private static final List<String> TASK_WRAPPERS =
-            List.of(INTERNAL + "threads.", INTERNAL + "context.PropagatingExecutor", INTERNAL + "context.Handover");
+    private static final List<String> TASK_WRAPPERS = List.of(
+            INTERNAL + "threads.",
+            INTERNAL + "context.PropagatingExecutor",
+            INTERNAL + "context.Handover",
+            INTERNAL + "context.Overloads");
 
     private static final ClassValue<Kind> KINDS = new ClassValue<>() {
         @Override

@@ -166,7 +166,7 @@ class RequiresNewPostProcessorTest {
 
         processed(early);
 
-        assertThat(((Advised) early).getAdvisors()).hasSize(advisors).hasSize(3);
+        assertThat(((Advised) early).getAdvisors()).hasSize(advisors).hasSize(4);
     }
 
     @Test
