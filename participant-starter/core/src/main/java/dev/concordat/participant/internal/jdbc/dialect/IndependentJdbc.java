@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -20,20 +20,28 @@ public final class IndependentJdbc {
     private IndependentJdbc() {}
 
     public static JdbcOperations of(DataSource dataSource) {
-        ProxyFactory proxy =
-                new ProxyFactory(JdbcOperations.class, (MethodInterceptor) IndependentJdbc::withoutSynchronization);
-        proxy.setTarget(new JdbcTemplate(dataSource));
-        return (JdbcOperations) proxy.getProxy(JdbcOperations.class.getClassLoader());
+        JdbcTemplate target = new JdbcTemplate(dataSource);
+        // Not Spring's proxy, whose frames would hide the starter from FilterBypass.
+        return (JdbcOperations) Proxy.newProxyInstance(
+                JdbcOperations.class.getClassLoader(),
+                new Class<?>[] {JdbcOperations.class},
+                (proxy, method, arguments) -> {
+                    try {
+                        return withoutSynchronization(() -> method.invoke(target, arguments));
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                });
     }
 
-    private static @Nullable Object withoutSynchronization(MethodInvocation call) throws Throwable {
+    private static @Nullable Object withoutSynchronization(Callable<@Nullable Object> work) throws Exception {
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-            return call.proceed();
+            return work.call();
         }
         List<TransactionSynchronization> registered = TransactionSynchronizationManager.getSynchronizations();
         TransactionSynchronizationManager.clearSynchronization();
         try {
-            return call.proceed();
+            return work.call();
         } finally {
             TransactionSynchronizationManager.initSynchronization();
             registered.forEach(TransactionSynchronizationManager::registerSynchronization);
