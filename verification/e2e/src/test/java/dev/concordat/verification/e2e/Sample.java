@@ -78,6 +78,7 @@ final class Sample implements AutoCloseable {
             Sample sample = new Sample(stack, bankB, coordinators);
             stack.startCoordinators();
             stack.startServices();
+            sample.warmUp();
             return sample;
         } catch (IOException e) {
             stack.close();
@@ -86,6 +87,15 @@ final class Sample implements AutoCloseable {
             stack.close();
             throw e;
         }
+    }
+
+    /** The first transfer loads classes in six processes, which can take longer than its timeout on a busy machine. */
+    private void warmUp() {
+        await().atMost(LIMIT)
+                .until(() -> transfer("bank-a/99", "bank-b/99", "1.00", "warm-up " + System.nanoTime())
+                                .status()
+                        == 201);
+        assertSettled();
     }
 
     Stack stack() {
