@@ -1,5 +1,7 @@
 package dev.concordat.verification.services;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import dev.concordat.verification.services.plan.Example;
 import dev.concordat.verification.services.plan.Generator;
 import dev.concordat.verification.services.plan.Pairwise;
@@ -7,7 +9,9 @@ import dev.concordat.verification.services.plan.Plan;
 import dev.concordat.verification.services.plan.Suite;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,6 +25,9 @@ import org.junit.jupiter.api.TestFactory;
  */
 @Tag("long")
 class GeneratedServicesIT {
+
+    /** After this many failures in a row, the service itself is taken to be broken. */
+    private static final int MAX_CONSECUTIVE_FAILURES = 5;
 
     /** The time that all failures of a run may spend on shrinking. */
     private Duration shrinkingLeft = Duration.ofSeconds(Long.getLong("services.shrink", 180));
@@ -49,28 +56,42 @@ class GeneratedServicesIT {
                 : new Suite(suite.seed(), suite.service(), List.of(suite.plans().get(index)));
     }
 
+    /** Continues after a failure, so that a frequent fault does not hide a rare one. */
     private void run(Suite suite) {
+        List<AssertionError> failures = new ArrayList<>();
+        int consecutive = 0;
         try (Runner runner = new Runner()) {
             for (Plan plan : suite.plans()) {
-                Example example = new Example(suite.service(), plan);
-                runner.run(example).ifPresent(violation -> {
-                    throw new AssertionError(
-                            "%s%nReplay with -Dit.test=GeneratedServicesIT -Dservices.seed=%d, and alone with -Dservices.plan=%d%s%nShrunk to:%s"
-                                    .formatted(
-                                            violation.getMessage(),
-                                            suite.seed(),
-                                            Generator.suite(suite.seed())
-                                                    .plans()
-                                                    .indexOf(plan),
-                                            example,
-                                            shrink(runner, example, violation)),
-                            violation);
-                });
+                Optional<AssertionError> failure = run(runner, suite, plan);
+                failure.ifPresent(failures::add);
+                consecutive = failure.isPresent() ? consecutive + 1 : 0;
+                if (consecutive == MAX_CONSECUTIVE_FAILURES) {
+                    break;
+                }
             }
+            assertAll(failures.stream().map(failure -> () -> {
+                throw failure;
+            }));
             System.out.printf(
                     "Seed %d: %d plans passed, of which %d committed%n",
                     suite.seed(), suite.plans().size(), runner.commits());
         }
+    }
+
+    private Optional<AssertionError> run(Runner runner, Suite suite, Plan plan) {
+        Example example = new Example(suite.service(), plan);
+        return runner.run(example).map(violation -> {
+            String report =
+                    "%s%nReplay with -Dit.test=GeneratedServicesIT -Dservices.seed=%d, and alone with -Dservices.plan=%d%s%nShrunk to:%s"
+                            .formatted(
+                                    violation.getMessage(),
+                                    suite.seed(),
+                                    Generator.suite(suite.seed()).plans().indexOf(plan),
+                                    example,
+                                    shrink(runner, example, violation));
+            System.out.println(report);
+            return new AssertionError(report, violation);
+        });
     }
 
     private Example shrink(Runner runner, Example example, Violation violation) {
