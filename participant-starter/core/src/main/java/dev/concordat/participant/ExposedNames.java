@@ -13,35 +13,39 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExposedNames {
 
+    private record Origin(List<String> options, Propagation propagation) {}
+
     /** One instance of each name for each combination of options, for as long as it is referenced. */
-    private static final Map<List<String>, Map<String, WeakReference<String>>> INSTANCES = new HashMap<>();
+    private static final Map<Origin, Map<String, WeakReference<String>>> INSTANCES = new HashMap<>();
 
     private ExposedNames() {}
 
-    /** Returns an equal string, for which {@link #optionsOf} returns these options. */
-    static synchronized String expose(String name, List<String> options) {
-        String instance = find(name, options);
+    /** Returns an equal string, for which {@link #droppedBy} returns these options. */
+    static synchronized String expose(String name, List<String> options, Propagation propagation) {
+        Origin origin = new Origin(options, propagation);
+        String instance = find(name, origin);
         if (instance == null) {
             instance = new String(name);
-            instances(options).put(instance, new WeakReference<>(instance));
+            instances(origin).put(instance, new WeakReference<>(instance));
         }
         return instance;
     }
 
     @SuppressWarnings("ReferenceEquality")
-    static synchronized List<String> optionsOf(String name) {
+    static synchronized DroppedOptions droppedBy(@Nullable String name, Propagation propagation) {
         return INSTANCES.keySet().stream()
-                .filter(options -> find(name, options) == name)
+                .filter(origin -> name != null && find(name, origin) == name)
                 .findAny()
-                .orElse(List.of());
+                .map(origin -> new DroppedOptions(origin.options(), origin.propagation() == propagation))
+                .orElse(DroppedOptions.NONE);
     }
 
-    private static @Nullable String find(String name, List<String> options) {
-        WeakReference<String> known = instances(options).get(name);
+    private static @Nullable String find(String name, Origin origin) {
+        WeakReference<String> known = instances(origin).get(name);
         return known == null ? null : known.get();
     }
 
-    private static Map<String, WeakReference<String>> instances(List<String> options) {
-        return INSTANCES.computeIfAbsent(options, added -> new WeakHashMap<>());
+    private static Map<String, WeakReference<String>> instances(Origin origin) {
+        return INSTANCES.computeIfAbsent(origin, added -> new WeakHashMap<>());
     }
 }

@@ -2,17 +2,18 @@ package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
- * options with the {@code with} methods. To change another component, pass the accessors' values, including {@link #locks()}
- * and at least one list of rules, to the canonical constructor: it then also copies the options that are not
- * components, such as the idempotency key. Options that take only the name or the rules of others lack them, which
- * the template logs, or rejects in strict mode.
+ * options with the {@code with} methods. A constructor recognizes a copy by the original's own name and lists. It
+ * then keeps the options that it has no parameter for, such as the idempotency key, or the template reports their loss.
+ * Given neither, it creates unrelated options.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
@@ -37,11 +38,15 @@ public record GlobalTransactionOptions(
 
     private static final int MAX_KEY_LENGTH = 255;
 
+    // The short constructors pass these as the locks. They are compared by identity.
+    private static final List<String> LOCKS_OMITTED = new ArrayList<>();
+    private static final List<String> PREPARE_OMITTED = new ArrayList<>();
+
     /** The default options. */
     public static final GlobalTransactionOptions DEFAULTS =
             new GlobalTransactionOptions(null, null, Propagation.REQUIRED, List.of(), List.of(), false);
 
-    /** Creates options that prepare as {@code concordat.prepare} specifies. */
+    /** Creates options that prepare as {@code concordat.prepare} specifies, unless they are a copy. */
     public GlobalTransactionOptions(
             @Nullable String name,
             @Nullable Duration timeout,
@@ -49,10 +54,19 @@ public record GlobalTransactionOptions(
             List<Class<? extends Throwable>> rollbackFor,
             List<Class<? extends Throwable>> noRollbackFor,
             boolean tolerateLostCalls) {
-        this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, Prepare.DEFAULT);
+        this(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                Prepare.DEFAULT,
+                PREPARE_OMITTED,
+                null);
     }
 
-    /** Creates options without locks. */
+    /** Creates options without locks, unless they are a copy. */
     public GlobalTransactionOptions(
             @Nullable String name,
             @Nullable Duration timeout,
@@ -61,14 +75,28 @@ public record GlobalTransactionOptions(
             List<Class<? extends Throwable>> noRollbackFor,
             boolean tolerateLostCalls,
             Prepare prepare) {
-        this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, List.of(), null);
+        this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, LOCKS_OMITTED, null);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     public GlobalTransactionOptions {
         if (lockWait != null && lockWait.isNegative()) {
             throw new IllegalArgumentException("the wait for locks must not be negative");
         }
-        noRollbackFor = ExtraOptions.forConstructor(name, rollbackFor, noRollbackFor, locks);
+        if (!(noRollbackFor instanceof ExtraOptions.Carrier)) {
+            boolean omitted = locks == LOCKS_OMITTED || locks == PREPARE_OMITTED;
+            ConstructorCall call =
+                    new ConstructorCall(name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks);
+            GlobalTransactionOptions original = call.copied();
+            noRollbackFor = original == null
+                    ? ExtraOptions.DEFAULTS.attachTo(noRollbackFor, call.dropped())
+                    : original.extra().attachTo(noRollbackFor, original.dropped());
+            if (original != null && omitted) {
+                prepare = locks == PREPARE_OMITTED ? original.prepare : prepare;
+                locks = original.locks;
+                lockWait = original.lockWait;
+            }
+        }
         locks = List.copyOf(locks);
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");
@@ -79,55 +107,55 @@ public record GlobalTransactionOptions(
     /** Returns the label for logs and the scope of idempotency keys, or null. */
     @Override
     public @Nullable String name() {
-        return ExtraOptions.of(noRollbackFor).exposeName(name);
+        return name == null || !hasDroppable() ? name : ExposedNames.expose(name, droppable(), propagation);
     }
 
     /** Returns the exceptions that do not abort. */
     @Override
     public List<Class<? extends Throwable>> noRollbackFor() {
-        return ExtraOptions.expose(noRollbackFor, noRollbackFor, name);
+        return expose(noRollbackFor);
     }
 
     /** Returns the exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
     @Override
     public List<Class<? extends Throwable>> rollbackFor() {
-        return ExtraOptions.expose(rollbackFor, noRollbackFor, name);
+        return expose(rollbackFor);
     }
 
     /** Returns the names of the locks to acquire before the work runs. */
     @Override
     public List<String> locks() {
-        return ExtraOptions.expose(locks, noRollbackFor, name);
+        return expose(locks);
     }
 
     /** Returns the longest wait until all databases show the commit, or null for {@code concordat.await-completion}. */
     public @Nullable Duration awaitCompletion() {
-        return ExtraOptions.of(noRollbackFor).awaitCompletion();
+        return extra().awaitCompletion();
     }
 
     /** Returns the participants to read from one consistent snapshot; empty for a transaction that may write. */
     public List<String> snapshot() {
-        return ExtraOptions.of(noRollbackFor).snapshot();
+        return extra().snapshot();
     }
 
     /** Returns the key of which at most one transaction commits, or null. */
     public @Nullable String idempotencyKey() {
-        return ExtraOptions.of(noRollbackFor).idempotencyKey();
+        return extra().idempotencyKey();
     }
 
     /** Returns the values that must be equal in all calls with the idempotency key. */
     public List<@Nullable Object> idempotencyArguments() {
-        return ExtraOptions.of(noRollbackFor).idempotencyArguments();
+        return extra().idempotencyArguments();
     }
 
     /** Returns whether the TCC branches are steps that an abort cancels last first. */
     public boolean saga() {
-        return ExtraOptions.of(noRollbackFor).saga();
+        return extra().saga();
     }
 
     /** Returns the suspended saga in which the work runs, or null. */
     public @Nullable TransactionId resume() {
-        return ExtraOptions.of(noRollbackFor).resume();
+        return extra().resume();
     }
 
     /** Returns a copy with the given name. */
@@ -148,6 +176,20 @@ public record GlobalTransactionOptions(
                 name, timeout, newPropagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
+    /** Returns a copy with the given exceptions that abort, and that do not. */
+    public GlobalTransactionOptions withRollbackRules(
+            List<Class<? extends Throwable>> newRollbackFor, List<Class<? extends Throwable>> newNoRollbackFor) {
+        List<Class<? extends Throwable>> carrier = extra().attachTo(newNoRollbackFor, dropped());
+        return new GlobalTransactionOptions(
+                name, timeout, propagation, newRollbackFor, carrier, tolerateLostCalls, prepare, locks, lockWait);
+    }
+
+    /** Returns a copy that commits, or does not, although a call got no usable response. */
+    public GlobalTransactionOptions withTolerateLostCalls(boolean tolerate) {
+        return new GlobalTransactionOptions(
+                name, timeout, propagation, rollbackFor, noRollbackFor, tolerate, prepare, locks, lockWait);
+    }
+
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
         return new GlobalTransactionOptions(
@@ -161,7 +203,7 @@ public record GlobalTransactionOptions(
                 timeout,
                 propagation,
                 rollbackFor,
-                noRollbackFor,
+                extra().attachTo(noRollbackFor, dropped().without(DroppedOptions.LOCKS)),
                 tolerateLostCalls,
                 prepare,
                 List.of(names),
@@ -230,11 +272,36 @@ public record GlobalTransactionOptions(
                 timeout,
                 propagation,
                 rollbackFor,
-                extra.attachTo(noRollbackFor),
+                extra.attachTo(noRollbackFor, dropped().without(extra.names())),
                 tolerateLostCalls,
                 prepare,
                 locks,
                 lockWait);
+    }
+
+    private ExtraOptions extra() {
+        return ExtraOptions.of(noRollbackFor);
+    }
+
+    DroppedOptions dropped() {
+        return ((ExtraOptions.Carrier<?>) noRollbackFor).dropped;
+    }
+
+    /** Returns the names of the options whose loss by a copy must be reported. */
+    List<String> droppable() {
+        return Stream.of(extra().names(), dropped().names(), locks.isEmpty() ? locks : DroppedOptions.LOCKS)
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private boolean hasDroppable() {
+        return !extra().equals(ExtraOptions.DEFAULTS) || !dropped().names().isEmpty() || !locks.isEmpty();
+    }
+
+    private <E> List<E> expose(List<E> list) {
+        return hasDroppable() || prepare != Prepare.DEFAULT || lockWait != null
+                ? new ExposedList<>(this, list)
+                : List.copyOf(list);
     }
 
     private static String requireValidKey(@Nullable String key) {

@@ -1,7 +1,6 @@
 package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,22 +99,32 @@ class GlobalTransactionOptionsTest {
     }
 
     @Test
-    void copyThatWouldLoseAnOptionFails() {
-        GlobalTransactionOptions keyed = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey("key");
+    void shortConstructorCopiesEveryOption() {
+        GlobalTransactionOptions original = GlobalTransactionOptions.DEFAULTS
+                .withIdempotencyKey("key", 1)
+                .withLocks("account")
+                .withLockWait(Duration.ZERO)
+                .withPrepare(Prepare.ON_REQUEST);
 
-        assertThatThrownBy(() -> rules(keyed.rollbackFor(), List.of())).hasMessageContaining("idempotencyKey=(set)");
-        assertThatThrownBy(() -> rules(List.of(), keyed.noRollbackFor())).hasMessageContaining("Use the with methods");
-        assertThatThrownBy(() -> new GlobalTransactionOptions(
-                        "other",
-                        null,
-                        Propagation.REQUIRED,
-                        List.of(),
-                        List.of(),
-                        false,
-                        Prepare.DEFAULT,
-                        keyed.locks(),
-                        null))
-                .hasMessageContaining("would lose");
+        assertThat(rules(original.rollbackFor(), original.noRollbackFor())).isEqualTo(original);
+    }
+
+    @Test
+    void rulesAndLostCallsChangeWithoutAConstructor() {
+        GlobalTransactionOptions changed = GlobalTransactionOptions.DEFAULTS
+                .withIdempotencyKey("key")
+                .withRollbackRules(List.of(IOException.class), List.of(Error.class))
+                .withTolerateLostCalls(true);
+
+        assertThat(changed)
+                .isEqualTo(new GlobalTransactionOptions(
+                                null,
+                                null,
+                                Propagation.REQUIRED,
+                                List.of(IOException.class),
+                                List.of(Error.class),
+                                true)
+                        .withIdempotencyKey("key"));
     }
 
     private static GlobalTransactionOptions copy(

@@ -7,4 +7,7 @@ public interface PartialCopy {
 
     /** Returns the names of the options that the original had, and that the copy lacks. */
     List<String> droppedOptions();
+
+    /** Returns whether the loss may be intended, because the name or the propagation differs. */
+    boolean mayBeAnotherOperation();
 }

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.feature;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.SagaContext;
-import java.util.List;
 
 /** Determines whether the exception of a method aborts the transaction that the method has begun, resumed or joined. */
 public final class RollbackRules {
@@ -27,12 +26,6 @@ public final class RollbackRules {
     }
 
     private static GlobalTransactionOptions withoutSaga(GlobalTransactionOptions options) {
-        return new GlobalTransactionOptions(
-                null,
-                null,
-                options.propagation(),
-                List.copyOf(options.rollbackFor()),
-                List.copyOf(options.noRollbackFor()),
-                false);
+        return GlobalTransactionOptions.DEFAULTS.withRollbackRules(options.rollbackFor(), options.noRollbackFor());
     }
 }

@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
 
-/** Logs a {@link PartialCopy} once a day, or rejects it in strict mode. Thread-safe. */
+/** Rejects a {@link PartialCopy}. Outside strict mode, one that may be intended is logged once a day. Thread-safe. */
 final class PartialCopyGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopyGuard.class);
     private static final String REMEDY =
-            "Use the with methods, or give another operation its own name and List.copyOf(...) of the rules";
+            "Use the with methods, or give another operation its own name and List.copyOf(...) of the lists";
 
     private final StrictMode mode;
     private final ExpiringCache<String, Boolean> warned =
@@ -26,11 +26,12 @@ final class PartialCopyGuard {
     }
 
     void check(GlobalTransactionOptions options) {
-        List<String> dropped = options.locks() instanceof PartialCopy copy ? copy.droppedOptions() : List.of();
-        if (dropped.isEmpty()) {
+        if (!(options.locks() instanceof PartialCopy copy)
+                || copy.droppedOptions().isEmpty()) {
             return;
         }
-        if (mode.strict()) {
+        List<String> dropped = copy.droppedOptions();
+        if (mode.strict() || !copy.mayBeAnotherOperation()) {
             throw new IllegalTransactionStateException(
                     "A partial copy of GlobalTransactionOptions has lost " + dropped + ". " + REMEDY);
         }

@@ -61,6 +61,25 @@ class PartialCopyTest {
                 .isEqualTo("ran");
     }
 
+    @Test
+    void copyOfTheSameOperationIsRejectedOutsideStrictMode() {
+        GlobalTransactionOptions unnamed =
+                options(null, List.of()).withIdempotencyKey("key").withLocks("account");
+
+        assertThatThrownBy(() -> execute(options(null, unnamed.rollbackFor()), false))
+                .hasMessageContaining("[idempotencyKey, locks]");
+        assertThatThrownBy(() -> execute(options(unnamed.withName("pay").name(), List.of()), false))
+                .hasMessageContaining("[idempotencyKey, locks]");
+    }
+
+    @Test
+    void acceptsACopyThatRemovesItsLocksExplicitly() {
+        GlobalTransactionOptions locking = options(null, List.of()).withLocks("account");
+
+        assertThat(execute(options(null, locking.rollbackFor()).withLocks(), true))
+                .isEqualTo("ran");
+    }
+
     private static GlobalTransactionOptions options(@Nullable String name, List<Class<? extends Throwable>> rules) {
         return new GlobalTransactionOptions(name, null, Propagation.SUPPORTS, rules, List.of(), false);
     }
