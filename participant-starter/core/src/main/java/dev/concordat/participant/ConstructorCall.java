@@ -22,32 +22,35 @@ record ConstructorCall(
     /** Returns the original if the call certainly copies it. */
     @Nullable
     GlobalTransactionOptions copied() {
-        GlobalTransactionOptions original = original();
-        if (original == null) {
-            return null;
-        }
+        return owners(locks, rollbackFor, noRollbackFor)
+                .filter(this::copies)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean copies(GlobalTransactionOptions original) {
         long rules = taken(original, rollbackFor, noRollbackFor);
-        boolean sameOperation = Objects.equals(original.name(), name)
-                && original.propagation() == propagation
-                && (name != null || rules == 2);
-        return sameOperation || (rules > 0 && taken(original, locks) > 0) ? original : null;
+        boolean sameName = original.name() == name;
+        boolean samePropagation = original.propagation() == propagation;
+        return rules > 0 && taken(original, locks) > 0
+                ? sameName || samePropagation || rules == 2
+                : sameName && samePropagation && (name != null || rules == 2);
     }
 
-    /** Returns what the call drops if it inherits nothing. */
-    DroppedOptions dropped() {
-        GlobalTransactionOptions original = original();
-        DroppedOptions dropped = original == null
-                ? ExposedNames.droppedBy(name, propagation)
-                : new DroppedOptions(
-                        original.droppable(),
-                        Objects.equals(original.name(), name)
-                                && (original.propagation() == propagation
-                                        || taken(original, rollbackFor, noRollbackFor) == 2));
-        return locks == null ? dropped : dropped.without(DroppedOptions.LOCKS);
+    /** Returns the options of all sources of the arguments that the result lacks. */
+    DroppedOptions dropped(@Nullable GlobalTransactionOptions copied) {
+        Stream<DroppedOptions> byLists = owners(locks, rollbackFor, noRollbackFor)
+                .map(owner -> new DroppedOptions(owner.droppable(), copied == null && resembles(owner)));
+        return Stream.concat(byLists, Stream.of(ExposedNames.droppedBy(name, propagation)))
+                .map(dropped -> copied == null ? dropped : dropped.without(copied.droppable()))
+                .map(dropped -> locks == null ? dropped : dropped.without(DroppedOptions.LOCKS))
+                .reduce(copied == null ? DroppedOptions.NONE : copied.dropped(), DroppedOptions::plus);
     }
 
-    private @Nullable GlobalTransactionOptions original() {
-        return owners(rollbackFor, noRollbackFor, locks).findFirst().orElse(null);
+    private boolean resembles(GlobalTransactionOptions owner) {
+        return Objects.equals(owner.name(), name)
+                && (owner.propagation() == propagation || taken(owner, rollbackFor, noRollbackFor) == 2);
     }
 
     private static long taken(GlobalTransactionOptions original, @Nullable List<?>... lists) {

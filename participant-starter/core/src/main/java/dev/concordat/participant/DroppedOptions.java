@@ -1,6 +1,7 @@
 package dev.concordat.participant;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The options that an original had, and that options constructed from its parts lack.
@@ -13,9 +14,14 @@ record DroppedOptions(List<String> names, boolean byCopy) {
     static final List<String> LOCKS = List.of("locks");
 
     DroppedOptions without(List<String> setAgain) {
-        return names.isEmpty()
-                ? this
-                : new DroppedOptions(
-                        names.stream().filter(name -> !setAgain.contains(name)).toList(), byCopy);
+        List<String> left =
+                names.stream().filter(name -> !setAgain.contains(name)).toList();
+        return left.isEmpty() ? NONE : new DroppedOptions(left, byCopy);
+    }
+
+    DroppedOptions plus(DroppedOptions other) {
+        List<String> all =
+                Stream.concat(names.stream(), other.names.stream()).distinct().toList();
+        return other.names.isEmpty() ? this : new DroppedOptions(all, byCopy || other.byCopy);
     }
 }

@@ -1,14 +1,17 @@
 package dev.concordat.participant;
 
 import dev.concordat.participant.internal.context.PartialCopy;
+import java.io.Serializable;
 import java.util.AbstractList;
 import java.util.List;
 
 /** An accessor's value: an ordinary list, by which a {@link ConstructorCall} finds the options that it came from. */
-final class ExposedList<E> extends AbstractList<E> implements PartialCopy {
+final class ExposedList<E> extends AbstractList<E> implements PartialCopy, Serializable {
 
-    final GlobalTransactionOptions owner;
-    private final List<E> elements;
+    private static final long serialVersionUID = 1;
+
+    final transient GlobalTransactionOptions owner;
+    private final transient List<E> elements;
 
     ExposedList(GlobalTransactionOptions owner, List<E> elements) {
         this.owner = owner;
@@ -33,5 +36,9 @@ final class ExposedList<E> extends AbstractList<E> implements PartialCopy {
     @Override
     public int size() {
         return elements.size();
+    }
+
+    private Object writeReplace() {
+        return List.copyOf(elements);
     }
 }

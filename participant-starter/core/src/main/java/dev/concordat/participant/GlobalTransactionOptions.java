@@ -88,15 +88,16 @@ public record GlobalTransactionOptions(
             ConstructorCall call =
                     new ConstructorCall(name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks);
             GlobalTransactionOptions original = call.copied();
-            noRollbackFor = original == null
-                    ? ExtraOptions.DEFAULTS.attachTo(noRollbackFor, call.dropped())
-                    : original.extra().attachTo(noRollbackFor, original.dropped());
+            ExtraOptions extra = original == null ? ExtraOptions.DEFAULTS : original.extra();
+            noRollbackFor = extra.attachTo(noRollbackFor, call.dropped(original));
             if (original != null && omitted) {
                 prepare = locks == PREPARE_OMITTED ? original.prepare : prepare;
                 locks = original.locks;
                 lockWait = original.lockWait;
             }
         }
+        // The given instance may identify other options.
+        name = name == null ? null : new String(name);
         locks = List.copyOf(locks);
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");

@@ -80,6 +80,17 @@ class PartialCopyTest {
                 .isEqualTo("ran");
     }
 
+    @Test
+    void rulesOfSharedDefaultsDoNotHideTheOriginal() {
+        GlobalTransactionOptions shared = GlobalTransactionOptions.DEFAULTS.withLockWait(Duration.ZERO);
+        String name = keyed.withPropagation(Propagation.SUPPORTS).name();
+
+        assertThatThrownBy(() -> execute(options(name, shared.rollbackFor()), false))
+                .hasMessageContaining("[idempotencyKey]");
+        assertThat(execute(options(shared.withName(name).name(), List.of()), true))
+                .isEqualTo("ran");
+    }
+
     private static GlobalTransactionOptions options(@Nullable String name, List<Class<? extends Throwable>> rules) {
         return new GlobalTransactionOptions(name, null, Propagation.SUPPORTS, rules, List.of(), false);
     }
