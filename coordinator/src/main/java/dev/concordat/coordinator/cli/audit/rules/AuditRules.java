@@ -30,15 +30,15 @@ public final class AuditRules {
         List<Finding> findings = new ArrayList<>();
         Set<String> servers = new TreeSet<>();
         for (DatabaseReading reading : evidence.databases()) {
+            DatabaseFindings ofDatabase = new DatabaseFindings(reading.database(), findings::add);
             if (servers.add(reading.server().server())) {
-                findings.addAll(
-                        switch (reading.server()) {
-                            case PostgresServerReading server ->
-                                PostgresServerRules.evaluate(reading.database(), server, usesTcc(evidence, reading));
-                            case MySqlServerReading server -> server.evaluate(reading.database());
-                        });
+                switch (reading.server()) {
+                    case PostgresServerReading server ->
+                        PostgresServerRules.evaluate(server, usesTcc(evidence, reading), ofDatabase);
+                    case MySqlServerReading server -> server.evaluate(ofDatabase);
+                }
             }
-            findings.addAll(DatabaseRules.evaluate(reading));
+            DatabaseRules.evaluate(reading, ofDatabase);
             reading.prepared().stream()
                     .filter(branch -> !branch.cluster().equals(evidence.cluster()))
                     .forEach(branch -> findings.add(foreign(branch, evidence.cluster())));
@@ -62,9 +62,7 @@ public final class AuditRules {
     private static Finding foreign(PreparedBranch branch, String cluster) {
         return Finding.waiting(
                 Rule.FOREIGN_CLUSTER,
-                branch.name(),
-                branch.database(),
-                branch.age(),
+                branch,
                 new Description(
                         "It is prepared for the coordinators of cluster " + branch.cluster()
                                 + ", and this is an audit of cluster " + cluster + ".",

@@ -1,7 +1,5 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
-import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Reports the reasons why a database could not be audited completely. */
@@ -11,80 +9,56 @@ final class DatabaseRules {
 
     private DatabaseRules() {}
 
-    static List<Finding> evaluate(DatabaseReading reading) {
-        List<Finding> findings = new ArrayList<>();
-        String database = reading.database();
+    static void evaluate(DatabaseReading reading, DatabaseFindings findings) {
         if (!reading.hasFence()) {
-            findings.add(
-                    Finding.ofDatabase(
-                            Severity.WARNING,
-                            Rule.NO_FENCE,
-                            database,
-                            new Description(
-                                    "There is no table concordat_fence here, so the outcomes of branches cannot be verified.",
-                                    "If this is a participant's database, name its schema: --database='jdbc:postgresql:…?currentSchema=…'.")));
+            findings.warn(
+                    Rule.NO_FENCE,
+                    "There is no table concordat_fence here, so the outcomes of branches cannot be verified.",
+                    "If this is a participant's database, name its schema: --database='jdbc:postgresql:…?currentSchema=…'.");
         }
         if (reading.tccTable() == DatabaseReading.TableAccess.UNREADABLE) {
-            findings.add(Finding.ofDatabase(
-                    Severity.WARNING,
+            findings.warn(
                     Rule.CUT_SHORT,
-                    database,
-                    new Description(
-                            "This role may not read concordat_tcc, so open TCC branches and missing branches are not reported.",
-                            "GRANT SELECT ON concordat_tcc to the role of the audit.")));
+                    "This role may not read concordat_tcc, so open TCC branches and missing branches are not reported.",
+                    "GRANT SELECT ON concordat_tcc to the role of the audit.");
         }
         if (reading.outboxTable() == DatabaseReading.TableAccess.UNREADABLE) {
             // A note, because the table holds payloads that an auditor may be denied on purpose.
-            findings.add(Finding.ofDatabase(
+            findings.add(
                     Severity.NOTE,
                     Rule.CUT_SHORT,
-                    database,
-                    new Description(
-                            "This role may not read concordat_outbox, so held messages are not reported.",
-                            "GRANT SELECT ON concordat_outbox to the role of the audit.")));
+                    "This role may not read concordat_outbox, so held messages are not reported.",
+                    "GRANT SELECT ON concordat_outbox to the role of the audit.");
         }
         if (!reading.unreadable().isEmpty()) {
-            findings.add(Finding.ofDatabase(
-                    Severity.WARNING,
+            findings.warn(
                     Rule.UNREADABLE_NAME,
-                    database,
-                    new Description(
-                            "Prepared transactions with names that no participant generates: "
-                                    + abbreviate(reading.unreadable()) + ".",
-                            "Find out who prepared them; no participant will ever commit or roll them back.")));
+                    "Prepared transactions with names that no participant generates: "
+                            + abbreviate(reading.unreadable()) + ".",
+                    "Find out who prepared them; no participant will ever commit or roll them back.");
         }
         if (reading.foreignRows() > 0) {
-            findings.add(Finding.ofDatabase(
+            findings.add(
                     Severity.NOTE,
                     Rule.FOREIGN_ROWS,
-                    database,
-                    new Description(
-                            reading.foreignRows() + " fence rows belong to other clusters and were left out.",
-                            "To audit those, name their cluster by --cluster and its coordinators.")));
+                    reading.foreignRows() + " fence rows belong to other clusters and were left out.",
+                    "To audit those, name their cluster by --cluster and its coordinators.");
         }
         if (reading.truncated()) {
-            findings.add(Finding.ofDatabase(
-                    Severity.WARNING,
+            findings.warn(
                     Rule.CUT_SHORT,
-                    database,
-                    new Description(
-                            "There are more fence rows than one audit reads; the newest "
-                                    + reading.fence().size() + " were read, and missing rows are not reported.",
-                            "Audit more often, with a shorter --since.")));
+                    "There are more fence rows than one audit reads; the newest "
+                            + reading.fence().size() + " were read, and missing rows are not reported.",
+                    "Audit more often, with a shorter --since.");
         }
         if (reading.preparedTruncated()) {
-            findings.add(Finding.ofDatabase(
-                    Severity.WARNING,
+            findings.warn(
                     Rule.CUT_SHORT,
-                    database,
-                    new Description(
-                            "There are more prepared transactions than one audit reads; the oldest "
-                                    + (reading.prepared().size()
-                                            + reading.unreadable().size())
-                                    + " were read, and missing branches are not reported.",
-                            "Let the oldest complete, and audit again.")));
+                    "There are more prepared transactions than one audit reads; the oldest "
+                            + (reading.prepared().size() + reading.unreadable().size())
+                            + " were read, and missing branches are not reported.",
+                    "Let the oldest complete, and audit again.");
         }
-        return findings;
     }
 
     private static String abbreviate(List<String> names) {

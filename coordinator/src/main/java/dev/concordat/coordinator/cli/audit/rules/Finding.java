@@ -42,8 +42,8 @@ public record Finding(
         return new Finding(severity, subject(rule, name, database), age, description);
     }
 
-    static Finding ofDatabase(Severity severity, Rule rule, String database, Description description) {
-        return new Finding(severity, new Subject(rule, database, null, null, null), null, description);
+    static Finding waiting(Rule rule, PreparedBranch branch, Description description) {
+        return waiting(rule, branch.name(), branch.database(), branch.age(), description);
     }
 
     private static Subject subject(Rule rule, BranchName name, @Nullable String database) {

@@ -26,9 +26,7 @@ final class InDoubtClassifier {
             case ReportedStatus.Lost lost ->
                 Finding.waiting(
                         Rule.IN_DOUBT_LOST,
-                        branch.name(),
-                        branch.database(),
-                        branch.age(),
+                        branch,
                         new Description(
                                         state(branch)
                                                 + ", and its decision, if any, is lost: the coordinators were restored from a"
@@ -100,9 +98,7 @@ final class InDoubtClassifier {
     private static Finding undelivered(PreparedBranch branch, TransactionView view, BranchView branchView) {
         return Finding.waiting(
                 Rule.IN_DOUBT_UNDELIVERED,
-                branch.name(),
-                branch.database(),
-                branch.age(),
+                branch,
                 DeliveryText.describe(
                         state(branch) + ", and decided to " + view.decision()
                                 + "; the decision waits for the participant " + branchView.participant()
@@ -113,7 +109,7 @@ final class InDoubtClassifier {
     }
 
     private static Finding waiting(Rule rule, PreparedBranch branch, String text, String next) {
-        return Finding.waiting(rule, branch.name(), branch.database(), branch.age(), new Description(text, next));
+        return Finding.waiting(rule, branch, new Description(text, next));
     }
 
     private static String state(PreparedBranch branch) {

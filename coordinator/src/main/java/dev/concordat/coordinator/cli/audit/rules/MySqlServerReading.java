@@ -1,9 +1,5 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
-import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
-import java.util.ArrayList;
-import java.util.List;
-
 /**
  * The settings of a MySQL or MariaDB server.
  *
@@ -13,26 +9,19 @@ import java.util.List;
  */
 public record MySqlServerReading(String server, boolean flushesLog, boolean syncsBinlog) implements ServerReading {
 
-    List<Finding> evaluate(String database) {
-        List<Finding> findings = new ArrayList<>();
+    void evaluate(DatabaseFindings findings) {
         if (!flushesLog) {
-            findings.add(Finding.ofDatabase(
+            findings.add(
                     Severity.VIOLATION,
                     Rule.FSYNC_OFF,
-                    database,
-                    new Description(
-                            "innodb_flush_log_at_trx_commit is not 1: branches that were acknowledged are lost when power fails.",
-                            "Set innodb_flush_log_at_trx_commit = 1.")));
+                    "innodb_flush_log_at_trx_commit is not 1: branches that were acknowledged are lost when power fails.",
+                    "Set innodb_flush_log_at_trx_commit = 1.");
         }
         if (!syncsBinlog) {
-            findings.add(Finding.ofDatabase(
-                    Severity.WARNING,
+            findings.warn(
                     Rule.SYNCHRONOUS_COMMIT_OFF,
-                    database,
-                    new Description(
-                            "sync_binlog is not 1: the binary log can lose branches that were acknowledged when power fails.",
-                            "Set sync_binlog = 1.")));
+                    "sync_binlog is not 1: the binary log can lose branches that were acknowledged when power fails.",
+                    "Set sync_binlog = 1.");
         }
-        return findings;
     }
 }

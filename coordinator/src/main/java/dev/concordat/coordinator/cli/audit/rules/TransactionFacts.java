@@ -1,10 +1,9 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
 import dev.concordat.protocol.TransactionId;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The evidence about one transaction from all databases and the coordinators. */
 record TransactionFacts(
@@ -17,16 +16,13 @@ record TransactionFacts(
 
     /** Returns the facts of each transaction that the coordinators were queried for. */
     static List<TransactionFacts> of(Evidence evidence) {
-        SortedMap<TransactionId, List<FenceRow>> fence = new TreeMap<>();
-        SortedMap<TransactionId, List<PreparedBranch>> prepared = new TreeMap<>();
-        for (DatabaseReading reading : evidence.databases()) {
-            reading.fence().forEach(row -> fence.computeIfAbsent(row.name().transaction(), key -> new ArrayList<>())
-                    .add(row));
-            reading.prepared().stream()
-                    .filter(branch -> branch.cluster().equals(evidence.cluster()))
-                    .forEach(branch -> prepared.computeIfAbsent(branch.name().transaction(), key -> new ArrayList<>())
-                            .add(branch));
-        }
+        Map<TransactionId, List<FenceRow>> fence = evidence.databases().stream()
+                .flatMap(reading -> reading.fence().stream())
+                .collect(Collectors.groupingBy(row -> row.name().transaction()));
+        Map<TransactionId, List<PreparedBranch>> prepared = evidence.databases().stream()
+                .flatMap(reading -> reading.prepared().stream())
+                .filter(branch -> branch.cluster().equals(evidence.cluster()))
+                .collect(Collectors.groupingBy(branch -> branch.name().transaction()));
         return evidence.statuses().entrySet().stream()
                 .map(entry -> new TransactionFacts(
                         entry.getKey(),
