@@ -68,7 +68,11 @@ final class EntrySender implements AutoCloseable {
             return new AppendAttempt.Refused(LogRefusedException.Reason.NO_LEADER, "this node knows of no leader");
         }
         Message message = Message.valueOf(UnsafeByteOperations.unsafeWrap(entry));
-        RaftClientRequest request = request(leader, callId, message, RaftClientRequest.writeRequestType(), timeout);
+        RaftGroupId group = division.getGroup().getGroupId();
+        RaftClientRequest request = request(client, leader, group, callId, message)
+                .setType(RaftClientRequest.writeRequestType())
+                .setTimeoutMs(timeout.toMillis())
+                .build();
         return leader.equals(server.getId())
                 ? appendLocally(request, pending, timeout)
                 : appendRemotely(request, leader, timeout);
@@ -126,32 +130,29 @@ final class EntrySender implements AutoCloseable {
     }
 
     /** Creates a read request addressed to this node. It appends nothing. */
-    RaftClientRequest readRequest(Duration timeout) {
-        return request(server.getId(), newCallId(), Message.EMPTY, RaftClientRequest.readRequestType(), timeout);
-    }
-
-    private RaftClientRequest request(
-            RaftPeerId to, long callId, Message message, RaftClientRequest.Type type, Duration timeout) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(to)
-                .setGroupId(division.getGroup().getGroupId())
-                .setCallId(callId)
-                .setMessage(message)
-                .setType(type)
+    static RaftClientRequest readRequest(ClientId client, RaftServer.Division division, Duration timeout) {
+        return request(client, division.getId(), division.getMemberId().getGroupId(), newCallId(), Message.EMPTY)
+                .setType(RaftClientRequest.readRequestType())
                 .setTimeoutMs(timeout.toMillis())
                 .build();
     }
 
-    /** Waits for the reply to {@link #readRequest}, but only as long as the leader stays the same. */
-    RaftClientReply awaitRead(CompletableFuture<RaftClientReply> reply, @Nullable RaftPeerId leader, Duration timeout)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        return leaderWait.await(reply, leader, timeout);
+    private static RaftClientRequest.Builder request(
+            ClientId client, RaftPeerId to, RaftGroupId group, long callId, Message message) {
+        return RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(to)
+                .setGroupId(group)
+                .setCallId(callId)
+                .setMessage(message);
     }
 
-    @Nullable
-    RaftPeerId leader() {
-        return division.getInfo().getLeaderId();
+    /** Sends a {@link #readRequest} and waits for the reply, but only as long as the leader stays the same. */
+    RaftClientReply read(Deadline deadline)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
+        RaftClientRequest request = readRequest(client, division, deadline.remaining());
+        return leaderWait.await(server.submitClientRequestAsync(request), leader, deadline.remaining());
     }
 
     /** Whether this node must not serve a read now; see {@link #isUnreadyLeader(RaftServer.Division)}. */
@@ -179,12 +180,7 @@ final class EntrySender implements AutoCloseable {
 
     /** Returns a query that the addressed node serves itself, whether or not it leads. */
     static RaftClientRequest localQuery(ClientId client, RaftPeer to, RaftGroupId group, Message query) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(to.getId())
-                .setGroupId(group)
-                .setCallId(newCallId())
-                .setMessage(query)
+        return request(client, to.getId(), group, newCallId(), query)
                 .setType(RaftClientRequest.staleReadRequestType(0))
                 .build();
     }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -39,25 +38,16 @@ final class LeaderProbe {
                 return division.getInfo().isLeaderReady();
             }
             @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
-            return leader != null
-                    && leaderWait
-                            .await(division.getRaftServer().submitClientRequestAsync(readRequest()), leader, TIMEOUT)
-                            .isSuccess();
+            if (leader == null) {
+                return false;
+            }
+            RaftClientRequest request = EntrySender.readRequest(client, division, TIMEOUT);
+            return leaderWait
+                    .await(division.getRaftServer().submitClientRequestAsync(request), leader, TIMEOUT)
+                    .isSuccess();
         } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
             LOGGER.atDebug().setCause(e).log("The leader did not confirm a read");
             return false;
         }
-    }
-
-    private RaftClientRequest readRequest() {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(division.getId())
-                .setGroupId(division.getMemberId().getGroupId())
-                .setCallId(EntrySender.newCallId())
-                .setMessage(Message.EMPTY)
-                .setType(RaftClientRequest.readRequestType())
-                .setTimeoutMs(TIMEOUT.toMillis())
-                .build();
     }
 }

@@ -13,8 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +23,6 @@ final class LinearizableReader {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
-    private final RaftServer server;
     private final EntrySender sender;
     private final Replica replica;
     private final Duration timeout;
@@ -34,8 +31,7 @@ final class LinearizableReader {
     private @Nullable CompletableFuture<CoordinatorState> nextBatch;
     private boolean draining;
 
-    LinearizableReader(RaftServer server, EntrySender sender, Replica replica, Duration timeout, Executor executor) {
-        this.server = server;
+    LinearizableReader(EntrySender sender, Replica replica, Duration timeout, Executor executor) {
         this.sender = sender;
         this.replica = replica;
         this.timeout = timeout;
@@ -106,11 +102,7 @@ final class LinearizableReader {
                 Thread.sleep(RETRY_INTERVAL);
                 return new IllegalStateException("this leader is not ready yet");
             }
-            @Nullable RaftPeerId leader = sender.leader();
-            RaftClientReply reply = sender.awaitRead(
-                    server.submitClientRequestAsync(sender.readRequest(deadline.remaining())),
-                    leader,
-                    deadline.remaining());
+            RaftClientReply reply = sender.read(deadline);
             if (reply.isSuccess()) {
                 return null;
             }

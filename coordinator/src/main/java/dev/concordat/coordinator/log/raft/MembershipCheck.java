@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -119,7 +118,7 @@ final class MembershipCheck {
     private void haltUnlessRemoved() {
         RaftServer.@Nullable Division current = division;
         try {
-            if (current != null && isRemovalConfirmed(current, CHECK_TIMEOUT)) {
+            if (current != null && isRemovalConfirmed(current)) {
                 markRemoved(current);
                 return;
             }
@@ -134,7 +133,7 @@ final class MembershipCheck {
         RaftServer.@Nullable Division current = division;
         while (current != null && !stopping && !isMember(current)) {
             try {
-                if (isRemovalConfirmed(current, CHECK_TIMEOUT)) {
+                if (isRemovalConfirmed(current)) {
                     markRemoved(current);
                     return;
                 }
@@ -145,14 +144,14 @@ final class MembershipCheck {
         }
     }
 
-    private boolean isRemovalConfirmed(RaftServer.Division current, Duration timeout) {
+    private boolean isRemovalConfirmed(RaftServer.Division current) {
         List<RaftPeer> others = new ArrayList<>(current.getRaftConf().getAllPeers());
         others.removeIf(peer -> peer.getId().equals(current.getId()));
-        Deadline deadline = Deadline.after(others.isEmpty() ? Duration.ZERO : timeout);
+        Deadline deadline = Deadline.after(others.isEmpty() ? Duration.ZERO : CHECK_TIMEOUT);
         try (RaftAdminClient admin = new RaftAdminClient(current.getGroup().getGroupId(), transport, REQUEST_TIMEOUT)) {
             while (!deadline.isExpired() && !stopping) {
                 for (RaftPeer peer : others) {
-                    @Nullable MembershipView view = queryMembership(admin, peer);
+                    @Nullable MembershipView view = admin.tryQueryMembership(peer).orElse(null);
                     if (view != null && view.stable()) {
                         return view.member(current.getId().toString()) == null;
                     }
@@ -163,15 +162,6 @@ final class MembershipCheck {
             Thread.currentThread().interrupt();
         }
         return false;
-    }
-
-    private static @Nullable MembershipView queryMembership(RaftAdminClient admin, RaftPeer peer) {
-        try {
-            Optional<MembershipView> view = admin.queryMembership(peer);
-            return view.orElse(null);
-        } catch (IOException unreachable) {
-            return null;
-        }
     }
 
     /** Whether the node is a member. During a membership change, the new configuration counts. */

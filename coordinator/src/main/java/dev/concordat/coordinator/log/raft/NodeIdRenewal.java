@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,10 +41,7 @@ public final class NodeIdRenewal {
         this.options = options;
         this.others = configured.stream()
                 .filter(member -> !isAtThisAddress(member, options))
-                .map(member -> RaftPeer.newBuilder()
-                        .setId(RaftPeerId.valueOf(member.node()))
-                        .setAddress(member.address())
-                        .build())
+                .map(RaftSettings::peer)
                 .toList();
         this.prefix = options.node().substring(0, Math.min(options.node().length(), MAX_PREFIX)) + "-";
     }
@@ -75,13 +71,13 @@ public final class NodeIdRenewal {
     /** Returns false if this is the first start of the configured id, as far as the other nodes can show. */
     private boolean isAddressVacant(RaftAdminClient admin) {
         MembershipView view = others.stream()
-                .flatMap(peer -> query(() -> admin.queryMembership(peer)).stream())
+                .flatMap(peer -> admin.tryQueryMembership(peer).stream())
                 .filter(MembershipView::stable)
                 .findFirst()
                 .orElse(null);
         if (view == null) {
             // A new cluster has no leader either, but there every node still lists this one.
-            if (options.joining() || anyResponds(peer -> !admin.listsVoter(peer, options.node()))) {
+            if (options.joining() || others.stream().anyMatch(peer -> admin.omitsVoter(peer, options.node()))) {
                 throw refusal("no leader has confirmed that its address is vacant. Start it again when the cluster has"
                         + " a leader");
             }
@@ -95,7 +91,8 @@ public final class NodeIdRenewal {
         if (previous == null) {
             return true;
         }
-        if (previous.node().equals(options.node()) && !anyResponds(peer -> admin.knowsNode(peer, options.node()))) {
+        if (previous.node().equals(options.node())
+                && others.stream().noneMatch(peer -> admin.knowsNode(peer, options.node()))) {
             return false;
         }
         throw refusal("member " + previous.node() + " has run at " + previous.address()
@@ -118,26 +115,5 @@ public final class NodeIdRenewal {
 
     private static boolean isAtThisAddress(RaftOptions.Member member, RaftOptions options) {
         return member.address().equals(options.self().address());
-    }
-
-    private boolean anyResponds(PeerCondition condition) {
-        return others.stream()
-                .anyMatch(peer -> query(() -> Optional.of(condition.test(peer))).orElse(false));
-    }
-
-    private static <T> Optional<T> query(Query<T> query) {
-        try {
-            return query.send();
-        } catch (IOException unreachable) {
-            return Optional.empty();
-        }
-    }
-
-    private interface PeerCondition {
-        boolean test(RaftPeer peer) throws IOException;
-    }
-
-    private interface Query<T> {
-        Optional<T> send() throws IOException;
     }
 }

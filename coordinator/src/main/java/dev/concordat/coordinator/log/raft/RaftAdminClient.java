@@ -7,11 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -29,8 +26,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.util.TimeDuration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client for Raft administration: queries nodes about their group, and sends membership changes to the leader. It
@@ -49,10 +44,7 @@ final class RaftAdminClient implements AutoCloseable {
      */
     RaftAdminClient(RaftGroupId group, RaftTransport transport, Duration requestTimeout) {
         this.group = group;
-        RaftProperties properties = new RaftProperties(transport.properties());
-        RaftClientConfigKeys.Rpc.setRequestTimeout(
-                properties, TimeDuration.valueOf(requestTimeout.toMillis(), TimeUnit.MILLISECONDS));
-        this.rpc = transport.withProperties(properties).client(client);
+        this.rpc = transport.client(client, requestTimeout);
     }
 
     /**
@@ -61,8 +53,7 @@ final class RaftAdminClient implements AutoCloseable {
      * @return empty if the peer is not the leader
      */
     Optional<MembershipView> queryMembership(RaftPeer peer) throws IOException {
-        RaftClientReply reply = send(peer, new GroupInfoRequest(client, peer.getId(), group, EntrySender.newCallId()));
-        if (reply instanceof GroupInfoReply info
+        if (queryGroup(peer) instanceof GroupInfoReply info
                 && info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER
                 && info.getConf().isPresent()) {
             return Optional.of(read(peer.getId(), info, info.getConf().get()));
@@ -70,19 +61,38 @@ final class RaftAdminClient implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Whether the peer, leader or not, has the given node among its voters. */
-    boolean listsVoter(RaftPeer peer, String node) throws IOException {
-        RaftClientReply reply = send(peer, new GroupInfoRequest(client, peer.getId(), group, EntrySender.newCallId()));
-        if (reply instanceof GroupInfoReply info && info.getConf().isPresent()) {
-            return info.getConf().get().getPeersList().stream()
-                    .anyMatch(voter -> voter.getId().toStringUtf8().equals(node));
+    /** Like {@link #queryMembership}, but also empty if the peer is unreachable. */
+    Optional<MembershipView> tryQueryMembership(RaftPeer peer) {
+        try {
+            return queryMembership(peer);
+        } catch (IOException unreachable) {
+            return Optional.empty();
         }
-        throw new IOException(peer.getId() + " returned no members");
     }
 
-    /** Whether the peer, leader or not, has applied an entry in which the given node announced itself. */
-    boolean knowsNode(RaftPeer peer, String node) throws IOException {
-        return queryFlag(peer, node);
+    /** Whether the peer, leader or not, responds with a list of voters that lacks the given node. */
+    boolean omitsVoter(RaftPeer peer, String node) {
+        try {
+            return queryGroup(peer) instanceof GroupInfoReply info
+                    && info.getConf().isPresent()
+                    && info.getConf().get().getPeersList().stream()
+                            .noneMatch(voter -> voter.getId().toStringUtf8().equals(node));
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+
+    private RaftClientReply queryGroup(RaftPeer peer) throws IOException {
+        return send(peer, new GroupInfoRequest(client, peer.getId(), group, EntrySender.newCallId()));
+    }
+
+    /** Whether the peer, leader or not, responds and has applied an entry in which the given node announced itself. */
+    boolean knowsNode(RaftPeer peer, String node) {
+        try {
+            return queryFlag(peer, node);
+        } catch (IOException unreachable) {
+            return false;
+        }
     }
 
     /** Whether the peer has enough free disk space for new work. */
@@ -155,8 +165,7 @@ final class RaftAdminClient implements AutoCloseable {
         for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
             String node = follower.getId().getId().toStringUtf8();
             Duration sinceLastContact = Duration.ofMillis(follower.getLastRpcElapsedTimeMs());
-            @Nullable Long commit = commits.get(node);
-            peers.put(node, new MembershipView.Peer(sinceLastContact, commit == null ? -1 : commit));
+            peers.put(node, new MembershipView.Peer(sinceLastContact, commits.getOrDefault(node, -1L)));
             RaftOptions.Member member =
                     RaftOptions.Member.of(node, follower.getId().getAddress());
             if (Stream.concat(voters.stream(), standbys.stream())
@@ -164,14 +173,13 @@ final class RaftAdminClient implements AutoCloseable {
                 joining.add(member);
             }
         }
-        @Nullable Long commit = commits.get(leader.toString());
         return new MembershipView(
                 leader.toString(),
                 Duration.ofMillis(role.getRoleElapsedTimeMs()),
                 voters,
                 standbys,
                 conf.getOldPeersCount() + conf.getOldListenersCount() == 0,
-                commit == null ? -1 : commit,
+                commits.getOrDefault(leader.toString(), -1L),
                 peers,
                 joining);
     }

@@ -163,7 +163,7 @@ final class RaftSettings {
                 properties, time(options.timing().leaderTimeout()));
     }
 
-    private static TimeDuration time(Duration duration) {
+    static TimeDuration time(Duration duration) {
         return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

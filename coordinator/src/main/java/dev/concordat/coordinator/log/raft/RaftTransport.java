@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.log.raft;
 
+import java.time.Duration;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -26,15 +28,17 @@ record RaftTransport(RaftProperties properties, @Nullable Supplier<SSLContext> t
         return new RaftTransport(RaftSettings.properties(options), options.tls());
     }
 
-    /** Returns a copy with other settings. */
-    RaftTransport withProperties(RaftProperties other) {
-        return new RaftTransport(other, tls);
-    }
-
     /** Creates a client for calling other nodes. */
     RaftClientRpc client(ClientId id) {
         @Nullable ReloadingNettySslContext sslContext = clientSslContext();
         return GrpcClientRpc.create(id, properties, sslContext, sslContext);
+    }
+
+    /** Creates a client with its own timeout for each request. */
+    RaftClientRpc client(ClientId id, Duration requestTimeout) {
+        RaftProperties copy = new RaftProperties(properties);
+        RaftClientConfigKeys.Rpc.setRequestTimeout(copy, RaftSettings.time(requestTimeout));
+        return new RaftTransport(copy, tls).client(id);
     }
 
     /** Creates the server side, which serves all requests of other nodes on one port and also calls those nodes. */

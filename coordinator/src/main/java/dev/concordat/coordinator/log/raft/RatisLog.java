@@ -93,8 +93,7 @@ public final class RatisLog implements ReplicatedLog {
         this.replica = replica;
         this.sender = new EntrySender(server, division, pipeline.localAppends(), pipeline.batcher(), transport);
         this.appender = new RetryingAppender(replica, pipeline.localAppends(), sender, options.timing());
-        this.reader =
-                new LinearizableReader(server, sender, replica, options.timing().leaderTimeout(), executor);
+        this.reader = new LinearizableReader(sender, replica, options.timing().leaderTimeout(), executor);
         this.relay = new RatisRelay(division, machine, transport, executor);
         this.clockComparison =
                 options.clock() instanceof ClusterClock clock ? new ClockComparison(division, transport, clock) : null;

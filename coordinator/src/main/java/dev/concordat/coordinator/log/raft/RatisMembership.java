@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
@@ -111,16 +112,12 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
 
     private static void noOp() {}
 
-    /** Derives the goal from the first view of the group. */
-    @FunctionalInterface
-    private interface GoalFactory {
-        MembershipGoal create(MembershipView view);
-    }
-
     /** One membership call in progress. */
     private final class ChangeOperation {
 
-        private final GoalFactory goalFactory;
+        /** Derives the goal from the first view of the group. */
+        private final Function<MembershipView, MembershipGoal> goalFactory;
+
         private final Runnable beforeAdding;
         private final Runnable beforeChanging;
         private final Deadline deadline = Deadline.after(CHANGE_TIMEOUT);
@@ -133,7 +130,8 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
         private String lastStatus = "no leader was found, and nothing was changed by this call";
 
         /** One of the two callbacks runs before each step, depending on whether the node is already a member. */
-        private ChangeOperation(GoalFactory goalFactory, Runnable beforeAdding, Runnable beforeChanging) {
+        private ChangeOperation(
+                Function<MembershipView, MembershipGoal> goalFactory, Runnable beforeAdding, Runnable beforeChanging) {
             this.goalFactory = goalFactory;
             this.beforeAdding = beforeAdding;
             this.beforeChanging = beforeChanging;
@@ -184,7 +182,7 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
         private @Nullable MembershipChange step(RaftAdminClient admin, RaftPeer leader, MembershipView view)
                 throws IOException {
             if (goal == null) {
-                goal = goalFactory.create(view);
+                goal = goalFactory.apply(view);
             }
             if (!view.stable()) {
                 lastStatus = "another membership change is in progress" + view.describeWait();
@@ -216,13 +214,9 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
         }
 
         private static String describeWait(RaftAdminClient admin, RaftPeer leader) {
-            try {
-                return admin.queryMembership(leader)
-                        .map(MembershipView::describeWait)
-                        .orElse("");
-            } catch (IOException unreachable) {
-                return "";
-            }
+            return admin.tryQueryMembership(leader)
+                    .map(MembershipView::describeWait)
+                    .orElse("");
         }
 
         private void runCallback(MembershipView view) {

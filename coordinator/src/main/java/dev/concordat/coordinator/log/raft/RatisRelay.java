@@ -12,9 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
-import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -23,7 +21,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.TimeDuration;
 
 /**
  * Relays requests as stale reads, which Ratis passes to the state machine of the addressed node without an entry or a
@@ -36,7 +33,7 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
     static final ByteString PREFIX = ByteString.copyFromUtf8("?relay ");
 
     /** Ratis has one timeout for all requests of a stream; it must not end a request before its own timeout does. */
-    private static final TimeDuration STREAM_TIMEOUT = TimeDuration.valueOf(13, TimeUnit.SECONDS);
+    private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(13);
 
     private final RaftServer.Division division;
     private final CoordinatorStateMachine machine;
@@ -52,9 +49,7 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
         this.division = division;
         this.machine = machine;
         this.executor = executor;
-        RaftProperties properties = new RaftProperties(transport.properties());
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, STREAM_TIMEOUT);
-        this.rpc = transport.withProperties(properties).client(client);
+        this.rpc = transport.client(client, STREAM_TIMEOUT);
     }
 
     @Override

@@ -7,10 +7,9 @@ import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.loop.Loop;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -42,9 +41,7 @@ final class Watchdog implements AutoCloseable {
     private final StallDetector detector = new StallDetector();
     private final AtomicReference<StallDetector.@Nullable Sample> latestSample = new AtomicReference<>();
     private volatile boolean closed;
-    private @Nullable Loop samplingLoop;
-    private @Nullable Loop evaluationLoop;
-    private @Nullable Loop heapLoop;
+    private List<Loop> loops = List.of();
     private @Nullable ReplicationMonitor replication;
 
     /**
@@ -75,12 +72,12 @@ final class Watchdog implements AutoCloseable {
         this.halt = halt;
     }
 
-    Watchdog start() {
-        samplingLoop = Loop.start(Thread.ofPlatform().daemon().name("watchdog-looks"), this::takeSample);
-        evaluationLoop = Loop.start(Thread.ofPlatform().daemon().name("watchdog"), this::evaluate);
-        heapLoop = Loop.start(Thread.ofPlatform().daemon().name("watchdog-heap"), this::checkHeap);
+    void start() {
+        loops = List.of(
+                Loop.start(Thread.ofPlatform().daemon().name("watchdog-looks"), this::takeSample),
+                Loop.start(Thread.ofPlatform().daemon().name("watchdog"), this::evaluate),
+                Loop.start(Thread.ofPlatform().daemon().name("watchdog-heap"), this::checkHeap));
         replication = new ReplicationMonitor(division, vitals, membershipCheck);
-        return this;
     }
 
     private void takeSample() throws InterruptedException {
@@ -162,9 +159,7 @@ final class Watchdog implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Stream.of(samplingLoop, evaluationLoop, heapLoop)
-                .filter(Objects::nonNull)
-                .forEach(Loop::close);
+        loops.forEach(Loop::close);
         if (replication != null) {
             replication.close();
         }

@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.log.raft;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.protocol.RaftGroup;
@@ -34,7 +33,7 @@ final class WipedNodeCheck {
         }
         try (RaftAdminClient admin = new RaftAdminClient(group.getGroupId(), transport, REQUEST_TIMEOUT)) {
             for (RaftPeer other : others) {
-                if (knowsNode(admin, other, options.node())) {
+                if (admin.knowsNode(other, options.node())) {
                     throw new LogStartException("the data directory " + options.dataDir() + " is empty, but "
                             + other.getId() + " knows node " + options.node() + ", which has been a member of cluster "
                             + options.cluster()
@@ -43,14 +42,6 @@ final class WipedNodeCheck {
                             + " it under a new concordat.node-id.");
                 }
             }
-        }
-    }
-
-    private static boolean knowsNode(RaftAdminClient admin, RaftPeer other, String node) {
-        try {
-            return admin.knowsNode(other, node);
-        } catch (IOException unreachable) {
-            return false;
         }
     }
 }
