@@ -70,11 +70,7 @@ final class SettingsReader {
                         MAX_ELECTION_TIMEOUT),
                 raft.joining(),
                 policy(),
-                requireInRange(
-                        "concordat.max-saga-lifetime",
-                        properties.maxSagaLifetime(),
-                        Duration.ofSeconds(1),
-                        MAX_DURATION),
+                requireLifetime("concordat.max-saga-lifetime", properties.maxSagaLifetime()),
                 maxLockTtl(),
                 requireInRange("concordat.await-limit", properties.awaitLimit(), Duration.ZERO, MAX_AWAIT_LIMIT),
                 allowedUrls(),
@@ -160,20 +156,14 @@ final class SettingsReader {
     private Duration maxLockTtl() {
         return properties.maxLockTtl() == null
                 ? Collections.max(List.of(DEFAULT_LOCK_TTL, properties.maxLifetime()))
-                : requireInRange(
-                        "concordat.max-lock-ttl", properties.maxLockTtl(), Duration.ofSeconds(1), MAX_DURATION);
+                : requireLifetime("concordat.max-lock-ttl", properties.maxLockTtl());
     }
 
     private Policy policy() {
-        Duration lifetime =
-                requireInRange("concordat.max-lifetime", properties.maxLifetime(), Duration.ofSeconds(1), MAX_DURATION);
+        Duration lifetime = requireLifetime("concordat.max-lifetime", properties.maxLifetime());
         Duration retention = properties.outcomeRetention() == null
                 ? lifetime
-                : requireInRange(
-                        "concordat.outcome-retention",
-                        properties.outcomeRetention(),
-                        Duration.ofSeconds(1),
-                        MAX_DURATION);
+                : requireLifetime("concordat.outcome-retention", properties.outcomeRetention());
         if (retention.compareTo(lifetime) < 0) {
             throw new InvalidConfigurationException(
                     "concordat.outcome-retention",
@@ -182,6 +172,10 @@ final class SettingsReader {
                     "Set it to at least " + lifetime + ", or shorten concordat.max-lifetime");
         }
         return new Policy(lifetime, retention);
+    }
+
+    private static Duration requireLifetime(String property, Duration value) {
+        return requireInRange(property, value, Duration.ofSeconds(1), MAX_DURATION);
     }
 
     private static Duration requireInRange(String property, Duration value, Duration min, Duration max) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.http.CacheControl;
@@ -33,18 +32,16 @@ final class DocsController {
 
     @GetMapping(ProblemType.PAGE + "{slug}")
     ResponseEntity<byte[]> problem(@PathVariable String slug) {
-        return respond(docsRenderer.problem(slug), () -> "/concordat/docs/problems.md lists all problems.");
+        return respond(docsRenderer.problem(slug), "/concordat/docs/problems.md lists all problems.");
     }
 
     @GetMapping(DocsRenderer.BASE_PATH + "{name}")
     ResponseEntity<byte[]> page(@PathVariable String name) {
-        return respond(
-                docsRenderer.page(name), () -> "/concordat/docs/runbook.md and /concordat/docs/problems.md are there.");
+        return respond(docsRenderer.page(name), "/concordat/docs/runbook.md and /concordat/docs/problems.md are there.");
     }
 
-    private ResponseEntity<byte[]> respond(Optional<DocsRenderer.Page> found, Supplier<String> hint) {
-        DocsRenderer.Page page =
-                found.orElseThrow(() -> Problem.NOT_FOUND.because("There is no such page: " + hint.get()));
+    private ResponseEntity<byte[]> respond(Optional<DocsRenderer.Page> found, String hint) {
+        DocsRenderer.Page page = found.orElseThrow(() -> Problem.NOT_FOUND.because("There is no such page: " + hint));
         String html =
                 template.replace("{title}", HtmlUtils.htmlEscape(page.title())).replace("{body}", page.body());
         return ResponseEntity.ok()

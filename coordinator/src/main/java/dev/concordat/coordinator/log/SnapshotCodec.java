@@ -43,40 +43,28 @@ public final class SnapshotCodec {
      */
     public static void write(CoordinatorState state, OutputStream out) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(out, new CRC32C());
-        SnapshotRecord.newBuilder().setHeader(header(state)).build().writeDelimitedTo(checked);
+        writeRecord(SnapshotRecord.newBuilder().setHeader(header(state)), checked);
         long records = 0;
         for (GlobalTransaction transaction : state.table().byId().values()) {
-            SnapshotRecord.newBuilder()
-                    .setTransaction(TransactionEncoder.encode(transaction))
-                    .build()
-                    .writeDelimitedTo(checked);
+            writeRecord(SnapshotRecord.newBuilder().setTransaction(TransactionEncoder.encode(transaction)), checked);
             records++;
         }
         for (SummaryBlock block : state.table().summaries().blocks()) {
-            SnapshotRecord.newBuilder()
-                    .setEnded(TransactionEncoder.encode(block))
-                    .build()
-                    .writeDelimitedTo(checked);
+            writeRecord(SnapshotRecord.newBuilder().setEnded(TransactionEncoder.encode(block)), checked);
             records++;
         }
         for (var instances : state.directory().instances().values()) {
             for (Instance instance : instances.values()) {
-                SnapshotRecord.newBuilder()
-                        .setInstance(encode(instance))
-                        .build()
-                        .writeDelimitedTo(checked);
+                writeRecord(SnapshotRecord.newBuilder().setInstance(encode(instance)), checked);
                 records++;
             }
         }
         for (var outage : state.directory().outages().entrySet()) {
-            SnapshotRecord.newBuilder()
-                    .setOutage(encode(outage.getKey(), outage.getValue()))
-                    .build()
-                    .writeDelimitedTo(checked);
+            writeRecord(SnapshotRecord.newBuilder().setOutage(encode(outage.getKey(), outage.getValue())), checked);
             records++;
         }
         for (ClusterNode node : state.nodes().nodes().values()) {
-            SnapshotRecord.newBuilder().setNode(ValueCodec.encode(node)).build().writeDelimitedTo(checked);
+            writeRecord(SnapshotRecord.newBuilder().setNode(ValueCodec.encode(node)), checked);
             records++;
         }
         records += LockTableCodec.write(state.locks(), checked);
@@ -85,7 +73,11 @@ public final class SnapshotCodec {
                 .setRecords(records)
                 .setChecksum((int) checked.getChecksum().getValue())
                 .build();
-        SnapshotRecord.newBuilder().setTrailer(trailer).build().writeDelimitedTo(out);
+        writeRecord(SnapshotRecord.newBuilder().setTrailer(trailer), out);
+    }
+
+    private static void writeRecord(SnapshotRecord.Builder record, OutputStream out) throws IOException {
+        record.build().writeDelimitedTo(out);
     }
 
     /**
