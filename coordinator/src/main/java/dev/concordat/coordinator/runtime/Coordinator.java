@@ -132,20 +132,12 @@ public final class Coordinator {
     }
 
     /**
-     * Decides the transaction, requesting any missing votes, and waits for a commit to complete if the request asks for it.
+     * Starts to decide the transaction without blocking, so that several commits can share an entry. The call requests
+     * any missing votes, and waits for a commit to complete if the request asks for it.
      *
-     * @return {@link Reply.Accepted} with the decision, commit or abort, or a rejection
+     * @return a call that ends with a rejection, or with {@link Reply.Accepted} and the decision, commit or abort.
+     *     Failures after the start are thrown when it is ended
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
-     */
-    public Reply commit(CommitSpec commitSpec, Requester requester) {
-        return beginCommit(commitSpec, requester).await();
-    }
-
-    /**
-     * Starts {@link #commit} without blocking, so that several commits can be started together and share an entry.
-     *
-     * @throws RuntimeException like {@link #commit}, if the commit cannot even start. Later failures are thrown when
-     *     the pending call is ended
      */
     public PendingCall<Reply> beginCommit(CommitSpec commitSpec, Requester requester) {
         requireLevelFor(commitSpec.branches());

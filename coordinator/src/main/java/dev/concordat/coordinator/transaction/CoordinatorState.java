@@ -142,17 +142,6 @@ public record CoordinatorState(
         return expired;
     }
 
-    /** Returns every outstanding delivery, oldest transaction first. A new leader reads the same in chunks. */
-    public List<Delivery> outstanding() {
-        List<Delivery> outstanding = new ArrayList<>();
-        for (TransactionId id : table.unfinished()) {
-            if (table.find(id) instanceof Undelivered undelivered) {
-                outstanding.addAll(undelivered.deliveries());
-            }
-        }
-        return outstanding;
-    }
-
     /** Counts the outstanding deliveries. */
     public long countOutstanding() {
         long count = 0;

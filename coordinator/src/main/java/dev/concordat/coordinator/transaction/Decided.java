@@ -8,9 +8,4 @@ public sealed interface Decided extends GlobalTransaction permits Undelivered, F
     Decision decision();
 
     LogTime decidedAt();
-
-    /** Whether an operator had to resolve a branch. Such a transaction is never forgotten (R7). */
-    default boolean isResolvedByOperator() {
-        return branches().anyResolved();
-    }
 }

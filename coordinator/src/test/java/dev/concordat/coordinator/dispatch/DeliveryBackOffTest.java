@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.dispatch;
 
 import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.transaction.Command;
@@ -47,7 +48,7 @@ class DeliveryBackOffTest {
     }
 
     private void load() {
-        core.applied().outstanding().forEach(delivery -> plan.deliver(delivery, core.now));
+        outstandingIn(core.applied()).forEach(delivery -> plan.deliver(delivery, core.now));
     }
 
     private List<DeliveryCall> calls() {
@@ -91,7 +92,7 @@ class DeliveryBackOffTest {
     @Test
     void earlierAttemptsCountForTheWait() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
-        Delivery delivery = core.applied().outstanding().getFirst();
+        Delivery delivery = outstandingIn(core.applied()).getFirst();
         plan.deliver(
                 new Delivery(
                         id, delivery.branch(), delivery.participant(), null, null, delivery.decision(), 3, null, false),
@@ -172,7 +173,7 @@ class DeliveryBackOffTest {
         }
         assertThat(calls()).isEmpty();
 
-        plan.deliverNow(core.applied().outstanding().getFirst(), core.now);
+        plan.deliverNow(outstandingIn(core.applied()).getFirst(), core.now);
 
         assertThat(calls()).hasSize(1);
     }
@@ -187,7 +188,7 @@ class DeliveryBackOffTest {
             core.now = plan.wakeAt();
         }
         core.now -= 1;
-        plan.deliverNow(core.applied().outstanding().getFirst(), core.now);
+        plan.deliverNow(outstandingIn(core.applied()).getFirst(), core.now);
         DeliveryCall deliveryCall = only();
         plan.onCallCompleted(deliveryCall, response(deliveryCall, "retry"), core.now);
 
@@ -370,7 +371,7 @@ class DeliveryBackOffTest {
             CircuitBreakers closed =
                     new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(clinic.now));
             DeliveryPlan drawn = new DeliveryPlan(DispatchSettings.DEFAULT, closed, new Random(seed));
-            clinic.applied().outstanding().forEach(delivery -> drawn.deliver(delivery, clinic.now));
+            outstandingIn(clinic.applied()).forEach(delivery -> drawn.deliver(delivery, clinic.now));
             DeliveryCall first =
                     drawn.next(clinic.now, clinic.applied()).calls().getFirst();
             assertThat(first.address()).isEqualTo("http://localhost:12");

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.dispatch;
 import static dev.concordat.coordinator.dispatch.FakeCore.START;
 import static dev.concordat.coordinator.dispatch.FakeCore.held;
 import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -216,7 +217,7 @@ class DeliveryPlanTest {
 
             assertThat(core.submitted(Command.Acknowledge.class)).hasSize(1);
             assertThat(plan.size()).isZero();
-            assertThat(core.applied().outstanding()).isEmpty();
+            assertThat(outstandingIn(core.applied())).isEmpty();
         }
 
         @Test
@@ -239,7 +240,7 @@ class DeliveryPlanTest {
             assertThat(next()).isEmpty();
 
             core.apply(new Command.Retry(id, null));
-            core.applied().outstanding().forEach(delivery -> plan.deliverNow(delivery, core.now));
+            outstandingIn(core.applied()).forEach(delivery -> plan.deliverNow(delivery, core.now));
 
             assertThat(next()).hasSize(1);
         }
@@ -377,7 +378,7 @@ class DeliveryPlanTest {
 
             plan.abandon();
             DeliveryPlan successor = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(SEED));
-            core.applied().outstanding().forEach(delivery -> successor.deliver(delivery, core.now));
+            outstandingIn(core.applied()).forEach(delivery -> successor.deliver(delivery, core.now));
 
             assertThat(successor.next(core.now, core.applied()).calls()).hasSize(1);
         }
@@ -455,7 +456,7 @@ class DeliveryPlanTest {
         }
 
         private Delivery deliveryOf(TransactionId id) {
-            return core.applied().outstanding().stream()
+            return outstandingIn(core.applied()).stream()
                     .filter(delivery -> delivery.transaction().equals(id))
                     .findFirst()
                     .orElseThrow();
@@ -664,7 +665,7 @@ class DeliveryPlanTest {
                 finish(onlyCallAfterDelay(), new CallResult.Unusable("status 500"));
             }
             DeliveryPlan successor = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(SEED));
-            core.applied().outstanding().forEach(delivery -> successor.deliver(delivery, core.now));
+            outstandingIn(core.applied()).forEach(delivery -> successor.deliver(delivery, core.now));
 
             assertThat(successor.next(core.now, core.applied()).calls())
                     .extracting(deliveryCall -> deliveryCall.target().instance())
@@ -678,7 +679,7 @@ class DeliveryPlanTest {
     }
 
     private void loadAll() {
-        core.applied().outstanding().forEach(delivery -> plan.deliver(delivery, core.now));
+        outstandingIn(core.applied()).forEach(delivery -> plan.deliver(delivery, core.now));
     }
 
     private List<DeliveryCall> next() {

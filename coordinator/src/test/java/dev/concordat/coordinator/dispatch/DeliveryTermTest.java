@@ -2,6 +2,7 @@ package dev.concordat.coordinator.dispatch;
 
 import static dev.concordat.coordinator.dispatch.DeliveryPlanTest.allDone;
 import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.transaction.Command;
@@ -98,7 +99,7 @@ class DeliveryTermTest {
         assertThat(calls(term)).isEmpty();
 
         term.onApplied(
-                core.applied().outstanding().stream()
+                outstandingIn(core.applied()).stream()
                         .filter(delivery -> delivery.transaction().equals(id))
                         .<Effect>map(Effect.DeliverNow::new)
                         .toList(),
@@ -241,7 +242,7 @@ class DeliveryTermTest {
         }
 
         assertThat(reported).containsExactlyInAnyOrderElementsOf(backlog);
-        assertThat(core.applied().outstanding()).isEmpty();
+        assertThat(outstandingIn(core.applied())).isEmpty();
         assertThat(term.wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -331,13 +332,13 @@ class DeliveryTermTest {
     }
 
     private List<Effect> allDelivered() {
-        return core.applied().outstanding().stream()
+        return outstandingIn(core.applied()).stream()
                 .<Effect>map(Effect.Deliver::new)
                 .toList();
     }
 
     private List<Effect> delivered(TransactionId id) {
-        return core.applied().outstanding().stream()
+        return outstandingIn(core.applied()).stream()
                 .filter(delivery -> delivery.transaction().equals(id))
                 .<Effect>map(Effect.Deliver::new)
                 .toList();

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.dispatch;
 
 import static dev.concordat.coordinator.dispatch.FakeCore.at;
 import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,7 +58,7 @@ class DispatchConfigurationTest {
             feed.onLeaderReady(1);
 
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> core.applied().outstanding().isEmpty());
+                    .until(() -> outstandingIn(core.applied()).isEmpty());
         }
         assertThat(gateway.sent).extracting(ParticipantCall::verb).containsExactly(Verb.COMMIT);
         assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.CLOSED);

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.dispatch;
 
 import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
@@ -88,7 +89,7 @@ class DispatcherTest {
 
         core.apply(new Command.DecideCommit(id, List.of()));
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(gateway.sent).hasSize(2);
     }
 
@@ -96,13 +97,13 @@ class DispatcherTest {
     void delayedDeliveryIsSentWithoutAFurtherEvent() {
         dispatcher.onLeaderReady(core.applied());
         core.commit(prepared("1", "bank-b"));
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         TransactionId id = core.id();
         delayed.announce(id, "1");
 
         core.apply(new Command.DecideCommit(id, List.of(prepared("1", "bank-a"))));
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(gateway.sent).hasSize(2);
     }
 
@@ -115,7 +116,7 @@ class DispatcherTest {
 
         dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(gateway.sent).hasSize(2);
         assertThat(gateway.sent.stream()
                         .flatMap(sent -> sent.branches().stream())
@@ -130,7 +131,7 @@ class DispatcherTest {
 
         dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(core.submitted(Command.Acknowledge.class)).hasSize(3);
     }
 
@@ -158,7 +159,7 @@ class DispatcherTest {
         await().atMost(TIMEOUT).until(() -> gateway.interrupted.size() == 1);
         gateway.scripts.clear();
         dispatcher.onLeaderReady(core.applied());
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(core.submitted(Command.ReportFailure.class)).isEmpty();
     }
 
@@ -169,7 +170,7 @@ class DispatcherTest {
         core.commit(prepared("1", "bank-a"));
         await().atMost(TIMEOUT).until(() -> core.broken == null);
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
     }
 
     @Test
@@ -179,7 +180,7 @@ class DispatcherTest {
 
         dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(plans).hasValue(2);
     }
 
@@ -196,7 +197,7 @@ class DispatcherTest {
 
         core.commit(prepared("1", "bank-a"));
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(core.submitted(Command.ReportFailure.class))
                 .singleElement()
                 .satisfies(failure -> assertThat(failure.error()).contains("NoClassDefFoundError"));
@@ -212,7 +213,7 @@ class DispatcherTest {
 
         gateway.scripts.clear();
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
     }
 
     @Test
@@ -256,7 +257,7 @@ class DispatcherTest {
             busy.onApplied(nothing, core.applied());
             full.countDown();
 
-            await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+            await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         }
     }
 
@@ -291,11 +292,11 @@ class DispatcherTest {
             telling.start();
             telling.onLeaderReady(core.applied());
             core.commit(prepared("1", "bank-a"));
-            await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+            await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
 
             awaited.set(true);
             core.commit(prepared("1", "bank-a"));
-            await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+            await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         }
         assertThat(ways).containsExactly("with others", "at once");
     }
@@ -364,7 +365,7 @@ class DispatcherTest {
 
         core.available = true;
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
     }
 
     /** Otherwise the participant would never be probed again. */
@@ -385,7 +386,7 @@ class DispatcherTest {
         gateway.scripts.clear();
         dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
     }
 
     @Test
@@ -398,7 +399,7 @@ class DispatcherTest {
 
         core.commit(prepared("1", "bank-a"));
 
-        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> outstandingIn(core.applied()).isEmpty());
         assertThat(gateway.sent).hasSize(1);
     }
 }

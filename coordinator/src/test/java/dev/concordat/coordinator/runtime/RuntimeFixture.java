@@ -68,8 +68,8 @@ final class RuntimeFixture {
     }
 
     Reply commit(TransactionId id, BranchSpec... branches) {
-        return coordinator.commit(
-                new CommitSpec(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED);
+        return coordinator.beginCommit(
+                new CommitSpec(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED).await();
     }
 
     static Decided decided(Reply reply) {

@@ -188,7 +188,7 @@ final class SafetyChecks {
             context.cover(CoverageGoal.LOCK_PASSED_ON_BY_A_COMMIT);
             require(
                     holder.id(),
-                    decided.isResolvedByOperator()
+                    decided.branches().anyMatch(resolved -> resolved.resolution() != null)
                             || decided.branches().all().stream()
                                     .noneMatch(
                                             branch -> real.stateOf(holder.id(), branch.id()) == ActualState.PREPARED),

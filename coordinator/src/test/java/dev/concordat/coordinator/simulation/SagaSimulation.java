@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.deadline.SteppedDeadlines;
@@ -200,7 +201,7 @@ final class SagaSimulation {
     }
 
     private void killLeader() {
-        if (state.outstanding().stream().anyMatch(order -> order.step() && order.decision() == Decision.ABORT)) {
+        if (outstandingIn(state).stream().anyMatch(order -> order.step() && order.decision() == Decision.ABORT)) {
             reached.add(Goal.LEADER_KILLED_DURING_COMPENSATION);
         }
         hasLeader = false;

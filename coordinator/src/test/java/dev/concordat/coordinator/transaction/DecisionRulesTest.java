@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
@@ -35,7 +36,7 @@ class DecisionRulesTest {
             replica.apply(new Command.DecideCommit(ID, List.of(prepared("1")), null, null, first));
             replica.apply(new Command.DecideCommit(ID, List.of(prepared("1")), null, null, later));
 
-            assertThat(replica.state().outstanding())
+            assertThat(outstandingIn(replica.state()))
                     .extracting(Delivery::trace)
                     .containsExactly(first);
         }
@@ -43,7 +44,7 @@ class DecisionRulesTest {
             replica.apply(new Command.DecideAbort(
                     ID, AbortReason.REQUESTED, null, List.of(prepared("1")), null, null, first));
 
-            assertThat(replica.state().outstanding())
+            assertThat(outstandingIn(replica.state()))
                     .extracting(Delivery::trace)
                     .containsExactly(first);
         }

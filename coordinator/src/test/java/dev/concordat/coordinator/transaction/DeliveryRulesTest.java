@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
@@ -66,7 +67,7 @@ class DeliveryRulesTest {
 
             assertThat(replica.branch("1").state()).isEqualTo(BranchState.HAZARD);
             assertThat(replica.transaction()).isInstanceOf(Committing.class);
-            assertThat(replica.state().outstanding()).isEmpty();
+            assertThat(outstandingIn(replica.state())).isEmpty();
         }
 
         @Test
@@ -84,7 +85,7 @@ class DeliveryRulesTest {
             replica.apply(retry());
             assertThat(replica.effects())
                     .contains(
-                            new Effect.DeliverNow(replica.state().outstanding().getFirst()))
+                            new Effect.DeliverNow(outstandingIn(replica.state()).getFirst()))
                     .hasSize(2)
                     .hasAtLeastOneElementOfType(Effect.OperatorActed.class);
 
@@ -128,7 +129,7 @@ class DeliveryRulesTest {
             assertThat(replica.branch("1").state()).isEqualTo(BranchState.RESOLVED);
             assertThat(replica.branch("1").resolution()).isEqualTo(TransactionFixtures.FOUND_COMMITTED);
             assertThat(replica.transaction()).isInstanceOf(Committed.class);
-            assertThat(((Decided) replica.transaction()).isResolvedByOperator()).isTrue();
+            assertThat(((Decided) replica.transaction()).branches().anyResolved()).isTrue();
         }
 
         @Test
@@ -189,7 +190,7 @@ class DeliveryRulesTest {
 
             assertThat(replica.reject(acknowledge("1"))).isInstanceOf(Rejection.BranchUnknown.class);
             assertThat(replica.reject(resolve("1"))).isInstanceOf(Rejection.NotResolvable.class);
-            assertThat(replica.state().outstanding()).isEmpty();
+            assertThat(outstandingIn(replica.state())).isEmpty();
         }
     }
 

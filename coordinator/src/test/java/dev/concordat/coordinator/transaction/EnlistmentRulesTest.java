@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
@@ -72,7 +73,7 @@ class EnlistmentRulesTest {
             TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
 
             assertThat(replica.effects()).isEmpty();
-            assertThat(replica.state().outstanding()).isEmpty();
+            assertThat(outstandingIn(replica.state())).isEmpty();
         }
 
         @Test

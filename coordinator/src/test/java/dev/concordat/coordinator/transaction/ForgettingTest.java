@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.RETENTION;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
@@ -37,7 +38,7 @@ class ForgettingTest {
             TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
 
             assertThat(replica.advance(EVER).transaction()).isInstanceOf(Committing.class);
-            assertThat(replica.state().outstanding()).hasSize(1);
+            assertThat(outstandingIn(replica.state())).hasSize(1);
         }
 
         @Test
@@ -102,7 +103,7 @@ class ForgettingTest {
             TestReplica replica = TestReplica.after(abort(prepared("1"))).advance(RETENTION.plus(TICK));
 
             assertThat(replica.state().find(ID)).isNull();
-            assertThat(replica.state().outstanding()).isEmpty();
+            assertThat(outstandingIn(replica.state())).isEmpty();
             assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
         }
 

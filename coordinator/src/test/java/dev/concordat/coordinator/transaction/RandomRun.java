@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
+
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Outcome;
@@ -103,7 +105,7 @@ final class RandomRun {
         } else if (dice < 98) {
             replicas.restart(random.nextBoolean());
         } else {
-            deliveries.addAll(replicas.leader().outstanding());
+            deliveries.addAll(outstandingIn(replicas.leader()));
         }
     }
 
@@ -214,7 +216,7 @@ final class RandomRun {
             for (TransactionId id : List.copyOf(replicas.leader().table().unfinished())) {
                 append(new Command.Retry(id, null), now);
             }
-            for (Delivery delivery : replicas.leader().outstanding()) {
+            for (Delivery delivery : outstandingIn(replicas.leader())) {
                 append(execute(delivery), now);
             }
             inDoubt().forEach(inquiry -> append(inquiry, now));

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
@@ -35,7 +36,7 @@ class RestoredTest {
     void decidedTransactionOfTheBackupIsDeliveredAndReturnedAsBefore() {
         CoordinatorState state = restored(commit(prepared("1")));
 
-        assertThat(state.outstanding()).hasSize(1);
+        assertThat(outstandingIn(state)).hasSize(1);
         assertThat(state.outcomeOf(ID, BRANCH, null)).isEqualTo(Outcome.COMMIT);
         assertThat(apply(state, acknowledge("1"))).isInstanceOf(Reply.Accepted.class);
     }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import static dev.concordat.coordinator.transaction.Deliveries.outstandingIn;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.RETENTION;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.START;
@@ -92,10 +93,10 @@ class SagaRulesTest {
         replica.apply(abort());
         replica.apply(hazard("2"));
 
-        assertThat(replica.advance(MONTH).state().outstanding()).isEmpty();
+        assertThat(outstandingIn(replica.advance(MONTH).state())).isEmpty();
         assertThat(outcome(replica, "2")).isEqualTo(Outcome.PENDING);
         replica.apply(retry());
-        assertThat(replica.state().outstanding()).map(TestReplica::shown).containsExactly("2:abort");
+        assertThat(outstandingIn(replica.state())).map(TestReplica::shown).containsExactly("2:abort");
         assertThat(replica.branch("2").state()).isEqualTo(BranchState.ENLISTED);
         assertThat(deliveredAfter(replica, resolve("2"))).containsExactly("1:abort");
     }
@@ -162,7 +163,7 @@ class SagaRulesTest {
 
         replica.apply(abort());
 
-        assertThat(replica.state().restoredFromBackup(START).outstanding())
+        assertThat(outstandingIn(replica.state().restoredFromBackup(START)))
                 .map(TestReplica::shown)
                 .containsExactly("2:abort");
     }
