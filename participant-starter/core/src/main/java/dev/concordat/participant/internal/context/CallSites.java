@@ -1,9 +1,10 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import java.lang.StackWalker.StackFrame;
+import java.security.CodeSource;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -46,14 +47,9 @@ public final class CallSites {
 
     private static final int MAX_FRAMES = 256;
 
-    private final Predicate<String> isApplication;
+    private final List<String> applicationPackages;
     private final StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-    private final ClassValue<Kind> kinds = new ClassValue<>() {
-        @Override
-        protected Kind computeValue(Class<?> type) {
-            return kind(type);
-        }
-    };
+    private final ClassValue<Kind> kinds = ClassValues.of(this::kind);
 
     /** The origin of a class. */
     private enum Kind {
@@ -67,12 +63,7 @@ public final class CallSites {
 
     /** Creates a finder for the given application packages and their subpackages. */
     public CallSites(List<String> applicationPackages) {
-        this.isApplication =
-                name -> applicationPackages.stream().anyMatch(packageName -> isInPackage(packageName, name));
-    }
-
-    private static boolean isInPackage(String packageName, String name) {
-        return name.startsWith(packageName + ".");
+        this.applicationPackages = applicationPackages;
     }
 
     /** Returns the call site with class and line, or the thread's name if there is no suitable frame. */
@@ -102,7 +93,7 @@ public final class CallSites {
         if (name.contains("$$") || isStarterClass(type)) {
             return Kind.FRAMEWORK;
         }
-        if (isApplication.test(name)) {
+        if (applicationPackages.stream().anyMatch(packageName -> name.startsWith(packageName + "."))) {
             return Kind.APPLICATION;
         }
         return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Kind.FRAMEWORK : Kind.OTHER;
@@ -119,14 +110,12 @@ public final class CallSites {
     }
 
     static boolean isStarterClass(Class<?> type) {
-        return type.getName().startsWith("dev.concordat.")
-                && type.getProtectionDomain().getCodeSource() != null
-                && CallSites.class.getProtectionDomain().getCodeSource() != null
-                && CallSites.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .equals(type.getProtectionDomain().getCodeSource().getLocation());
+        if (!type.getName().startsWith("dev.concordat.")) {
+            return false;
+        }
+        CodeSource source = type.getProtectionDomain().getCodeSource();
+        CodeSource starter = CallSites.class.getProtectionDomain().getCodeSource();
+        return source != null && starter != null && starter.getLocation().equals(source.getLocation());
     }
 
     private static String format(StackFrame frame) {

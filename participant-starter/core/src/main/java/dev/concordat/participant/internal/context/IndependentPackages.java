@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,12 +61,8 @@ public final class IndependentPackages {
     public static final IndependentPackages DEFAULTS = new IndependentPackages(List.of());
 
     private final List<String> packages;
-    private final ClassValue<Boolean> frameworkClasses = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return type.getName().contains("$$") || isIn(FRAMEWORK_PACKAGES, type.getName());
-        }
-    };
+    private final ClassValue<Boolean> frameworkClasses =
+            ClassValues.of(type -> type.getName().contains("$$") || isIn(FRAMEWORK_PACKAGES, type.getName()));
 
     /**
      * Creates an instance that recognizes the built-in libraries and the given code.

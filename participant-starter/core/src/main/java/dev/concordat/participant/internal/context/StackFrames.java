@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import java.util.List;
 
 /** Classifies the classes on a thread's stack by what they reveal about its task. Thread-safe. */
@@ -96,12 +97,7 @@ final class StackFrames {
             INTERNAL + "context.Handover",
             INTERNAL + "context.Overloads");
 
-    private static final ClassValue<Kind> KINDS = new ClassValue<>() {
-        @Override
-        protected Kind computeValue(Class<?> type) {
-            return classify(type);
-        }
-    };
+    private static final ClassValue<Kind> KINDS = ClassValues.of(StackFrames::classify);
 
     private StackFrames() {}
 

@@ -1,10 +1,14 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.asm.ClassReader;
@@ -29,12 +33,7 @@ final class SynchronizationClassifier {
     private static final Logger LOG = LoggerFactory.getLogger(SynchronizationClassifier.class);
     private static final String AFTER_COMMIT = "afterCommit";
     private static final String AFTER_COMPLETION = "afterCompletion";
-    private static final ClassValue<Boolean> NEEDS_OUTCOME = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return classify(type);
-        }
-    };
+    private static final ClassValue<Boolean> NEEDS_OUTCOME = ClassValues.of(SynchronizationClassifier::classify);
 
     /** The packages whose callbacks only release resources, or themselves require a two-phase commit. */
     private static final List<String> CLEANUP_PACKAGES = List.of(
@@ -44,23 +43,15 @@ final class SynchronizationClassifier {
             "dev.concordat.participant.internal.hibernate.",
             "dev.concordat.outbox.internal.");
 
-    private static final ClassValue<Boolean> MAY_WORK_AFTER_COMMIT = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return CLEANUP_PACKAGES.stream().noneMatch(type.getName()::startsWith)
+    private static final ClassValue<Boolean> MAY_WORK_AFTER_COMMIT =
+            ClassValues.of(type -> CLEANUP_PACKAGES.stream().noneMatch(type.getName()::startsWith)
                     && Stream.of(
                                     ClassUtils.getMethod(type, AFTER_COMMIT),
                                     ClassUtils.getMethod(type, AFTER_COMPLETION, int.class))
-                            .anyMatch(method -> method.getDeclaringClass() != TransactionSynchronization.class);
-        }
-    };
+                            .anyMatch(method -> method.getDeclaringClass() != TransactionSynchronization.class));
 
-    private static final ClassValue<Boolean> SENDS_AFTER_COMMIT = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return sendsAfterCommit(type);
-        }
-    };
+    private static final ClassValue<Boolean> SENDS_AFTER_COMMIT =
+            ClassValues.of(SynchronizationClassifier::sendsAfterCommit);
 
     private SynchronizationClassifier() {}
 
@@ -116,32 +107,22 @@ final class SynchronizationClassifier {
 
     /** Matches the method by name only, because each kind of resource has its own holder type in the signature. */
     private static boolean sendsAfterCommit(Class<?> type) {
-        for (Class<?> owner = type;
-                owner != null && owner != ResourceHolderSynchronization.class;
-                owner = owner.getSuperclass()) {
-            if (Arrays.stream(owner.getDeclaredMethods())
-                    .anyMatch(method -> method.getName().equals("processResourceAfterCommit"))) {
-                return true;
-            }
-        }
-        return false;
+        return declares(
+                type,
+                "processResourceAfterCommit",
+                method -> method.getDeclaringClass() != ResourceHolderSynchronization.class);
     }
 
-    private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
-        for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-            if (declares(owner, method, parameters)) {
-                return true;
-            }
-        }
-        return false;
+    private static boolean overrides(Class<?> type, String name, Class<?>... parameters) {
+        return declares(type, name, found -> !found.isBridge() && Arrays.equals(found.getParameterTypes(), parameters));
     }
 
-    private static boolean declares(Class<?> owner, String method, Class<?>... parameters) {
-        try {
-            return !owner.getDeclaredMethod(method, parameters).isBridge();
-        } catch (NoSuchMethodException none) {
-            return false;
-        }
+    /** Searches the class and its superclasses, but not its interfaces. */
+    private static boolean declares(@Nullable Class<?> type, String name, Predicate<Method> matches) {
+        return type != null
+                && (Stream.of(type.getDeclaredMethods())
+                                .anyMatch(method -> method.getName().equals(name) && matches.test(method))
+                        || declares(type.getSuperclass(), name, matches));
     }
 
     /**
