@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.CallFailures;
 import dev.concordat.participant.internal.http.DeferredResponse;
+import dev.concordat.participant.internal.http.ForwardingResponse;
 import dev.concordat.participant.internal.http.InterceptorChain;
 import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.internal.http.PortableHeaders;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
-import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
@@ -141,31 +141,11 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     }
 
     /** A response whose read errors are failures of its call. */
-    private record WatchedResponse(ClientHttpResponse delegate, ApplicationCall call) implements ClientHttpResponse {
-
-        @Override
-        public HttpStatusCode getStatusCode() throws IOException {
-            return delegate.getStatusCode();
-        }
-
-        @Override
-        public String getStatusText() throws IOException {
-            return delegate.getStatusText();
-        }
-
-        @Override
-        public HttpHeaders getHeaders() {
-            return delegate.getHeaders();
-        }
+    private record WatchedResponse(ClientHttpResponse delegate, ApplicationCall call) implements ForwardingResponse {
 
         @Override
         public InputStream getBody() throws IOException {
             return call.watchBody(call.watch(delegate::getBody));
-        }
-
-        @Override
-        public void close() {
-            delegate.close();
         }
     }
 

@@ -38,7 +38,9 @@ sealed interface OutgoingCall extends CallAttempt permits EnlistedCall, ReadOnly
     }
 
     /** Whether the call has a branch, so that its response carries votes. */
-    boolean isEnlisted();
+    default boolean isEnlisted() {
+        return false;
+    }
 
     /** Returns the name of the request header. */
     default String headerName() {
@@ -49,7 +51,9 @@ sealed interface OutgoingCall extends CallAttempt permits EnlistedCall, ReadOnly
     String header();
 
     /** Returns the header value for a client that passes every response to {@link #onResponse}. */
-    String headerReportingRedirects();
+    default String headerReportingRedirects() {
+        return header();
+    }
 
     /**
      * Records the response.
@@ -70,12 +74,12 @@ sealed interface OutgoingCall extends CallAttempt permits EnlistedCall, ReadOnly
     }
 
     /**
-     * Records the votes of the response.
+     * Records the votes of the response. A call without a branch has none.
      *
      * @param values of {@link BranchesHeader#NAME}; null if the response has none
      * @throws BranchRefusedException if the transaction has ended
      */
-    void recordVotes(int status, @Nullable List<String> values);
+    default void recordVotes(int status, @Nullable List<String> values) {}
 
     /** Marks the transaction rollback-only at the callee's request, and returns the exception to throw. */
     BranchRefusedException onAbort(AbortHeader abort);

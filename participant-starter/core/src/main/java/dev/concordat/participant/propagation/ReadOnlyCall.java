@@ -1,14 +1,11 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A call that carries the read-only marker. It has no branch, so it affects the transaction only if the callee reports
@@ -17,23 +14,8 @@ import org.jspecify.annotations.Nullable;
 record ReadOnlyCall(BranchScope scope, CallTarget target) implements OutgoingCall {
 
     @Override
-    public boolean isEnlisted() {
-        return false;
-    }
-
-    @Override
     public String header() {
         return new ReadOnlyHeader(scope.timeLeft()).format();
-    }
-
-    @Override
-    public String headerReportingRedirects() {
-        return header();
-    }
-
-    @Override
-    public void recordVotes(int status, @Nullable List<String> values) {
-        // There are no votes.
     }
 
     @Override
@@ -46,8 +28,7 @@ record ReadOnlyCall(BranchScope scope, CallTarget target) implements OutgoingCal
                 + " concordat.propagation.excluded-hosts, so calls to it are read-only. Add it to"
                 + " concordat.propagation.hosts. Excluding it gives up atomicity: its writes stay when the transaction"
                 + " aborts. The call to " + target + " was rejected: " + abort.cause();
-        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.UNLISTED_HOST, detail));
-        return new BranchRefusedException(scope.transaction(), detail, null);
+        return OutgoingCalls.reject(scope, AbortHeader.UNLISTED_HOST, detail);
     }
 
     @Override

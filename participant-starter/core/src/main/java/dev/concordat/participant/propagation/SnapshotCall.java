@@ -50,18 +50,8 @@ record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarget targe
     }
 
     @Override
-    public boolean isEnlisted() {
-        return false;
-    }
-
-    @Override
     public String header() {
         return snapshot.withTimeLeft(scope.timeLeft()).format();
-    }
-
-    @Override
-    public String headerReportingRedirects() {
-        return header();
     }
 
     @Override
@@ -80,11 +70,6 @@ record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarget targe
                         + SnapshotHeader.ECHO + "). It has an older starter or none, runs on WebFlux, or a proxy"
                         + " responded or dropped the header. Upgrade its starter, or add it to"
                         + " concordat.propagation.excluded-hosts if its data need not be consistent");
-    }
-
-    @Override
-    public void recordVotes(int status, @Nullable List<String> values) {
-        // There are no votes.
     }
 
     @Override

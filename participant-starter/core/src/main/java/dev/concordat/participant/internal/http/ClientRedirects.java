@@ -1,22 +1,49 @@
 package dev.concordat.participant.internal.http;
 
 import dev.concordat.participant.internal.support.LibraryMember;
+import dev.concordat.protocol.TransactionHeader;
 import java.net.http.HttpClient;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 
-/** Detects a client in which a customizer has enabled redirects again, after the starter had Spring Boot disable them. */
+/** Determines whether a client returns redirects instead of following them, and reports that to participants. */
 final class ClientRedirects {
+
+    /** The types that are known to honor the redirect setting, by name because their libraries are optional. */
+    private static final Set<String> SUPPORTED = Set.of(
+            "org.springframework.http.client.HttpComponentsClientHttpRequestFactory",
+            "org.springframework.http.client.JdkClientHttpRequestFactory",
+            "org.springframework.http.client.JettyClientHttpRequestFactory",
+            "org.springframework.http.client.ReactorClientHttpRequestFactory",
+            "org.springframework.http.client.reactive.HttpComponentsClientHttpConnector",
+            "org.springframework.http.client.reactive.JdkClientHttpConnector",
+            "org.springframework.http.client.reactive.JettyClientHttpConnector",
+            "org.springframework.http.client.reactive.ReactorClientHttpConnector");
 
     private ClientRedirects() {}
 
-    /** Returns whether the client of a request factory or connector follows redirects. Its libraries are optional. */
-    static boolean areFollowed(Object factory) {
-        if (factory instanceof SimpleClientHttpRequestFactory) {
-            // It has no client that a customizer could change.
-            return false;
+    /** Returns whether the client of a request factory or connector is known not to follow redirects. */
+    static boolean areDisabled(Object factory) {
+        // Boot's variant of this factory is a nested subclass. It has no client that a customizer could change.
+        return factory.getClass().getSuperclass() == SimpleClientHttpRequestFactory.class
+                || (SUPPORTED.contains(factory.getClass().getName()) && !areFollowed(factory));
+    }
+
+    /** States in the transaction header, if there is one, that the caller receives every redirect. */
+    static void markReported(HttpHeaders headers) {
+        String header = headers.getFirst(TransactionHeader.NAME);
+        if (header != null) {
+            headers.set(
+                    TransactionHeader.NAME,
+                    TransactionHeader.parse(header).withRedirectsReported().format());
         }
+    }
+
+    /** A customizer may have enabled redirects again, after the starter had Spring Boot disable them. */
+    private static boolean areFollowed(Object factory) {
         Object client = LibraryMember.SPRING_HTTP_CLIENT.get(factory);
         if (client instanceof HttpClient jdk) {
             return jdk.followRedirects() != HttpClient.Redirect.NEVER;

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.http;
 
-import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -35,20 +34,10 @@ final class DeferredRequest implements ClientHttpRequest {
 
     @Override
     public ClientHttpResponse execute() throws IOException {
-        String header = headers.getFirst(TransactionHeader.NAME);
-        if (header == null) {
-            return send(factories.configured());
-        }
-        if (!factories.canDisableRedirects()) {
-            return send(factories.nonRedirecting());
-        }
-        headers.set(
-                TransactionHeader.NAME,
-                TransactionHeader.parse(header).withRedirectsReported().format());
-        return new DeferredResponse(send(factories.nonRedirecting()), factories.followRedirects());
+        return factories.execute(this);
     }
 
-    private ClientHttpResponse send(ClientHttpRequestFactory factory) throws IOException {
+    ClientHttpResponse send(ClientHttpRequestFactory factory) throws IOException {
         ClientHttpRequest request = factory.createRequest(uri, method);
         headers.forEach(request.getHeaders()::addAll);
         request.getAttributes().putAll(attributes);

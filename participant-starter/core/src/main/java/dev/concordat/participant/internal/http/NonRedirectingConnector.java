@@ -1,8 +1,6 @@
 package dev.concordat.participant.internal.http;
 
-import dev.concordat.protocol.TransactionHeader;
 import java.net.URI;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.http.HttpMethod;
@@ -18,13 +16,6 @@ import reactor.core.publisher.Mono;
  */
 public final class NonRedirectingConnector implements ClientHttpConnector {
 
-    private static final String PACKAGE = "org.springframework.http.client.reactive.";
-    private static final Set<String> SUPPORTED_CONNECTORS = Set.of(
-            PACKAGE + "HttpComponentsClientHttpConnector",
-            PACKAGE + "JdkClientHttpConnector",
-            PACKAGE + "JettyClientHttpConnector",
-            PACKAGE + "ReactorClientHttpConnector");
-
     private final ClientHttpConnector configured;
     private final Supplier<ClientHttpConnector> nonRedirecting;
     private final Supplier<Boolean> redirectsDisabled;
@@ -35,7 +26,7 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
             ClientHttpConnector configured, Supplier<ClientHttpConnector> nonRedirecting, boolean followRedirects) {
         this.configured = configured;
         this.nonRedirecting = SingletonSupplier.of(nonRedirecting);
-        this.redirectsDisabled = SingletonSupplier.of(() -> canDisableRedirects(this.nonRedirecting.get()));
+        this.redirectsDisabled = SingletonSupplier.of(() -> ClientRedirects.areDisabled(this.nonRedirecting.get()));
         this.followRedirects = followRedirects;
     }
 
@@ -66,25 +57,9 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
             }
             marker.redirectLeftToFilter = followRedirects;
             return connector.connect(method, uri, request -> {
-                request.beforeCommit(() -> Mono.fromRunnable(() -> markRedirectsReported(request)));
+                request.beforeCommit(() -> Mono.fromRunnable(() -> ClientRedirects.markReported(request.getHeaders())));
                 return callback.apply(request);
             });
         });
-    }
-
-    private static boolean canDisableRedirects(ClientHttpConnector connector) {
-        return SUPPORTED_CONNECTORS.contains(connector.getClass().getName()) && !ClientRedirects.areFollowed(connector);
-    }
-
-    private static void markRedirectsReported(ClientHttpRequest request) {
-        String header = request.getHeaders().getFirst(TransactionHeader.NAME);
-        if (header != null) {
-            request.getHeaders()
-                    .set(
-                            TransactionHeader.NAME,
-                            TransactionHeader.parse(header)
-                                    .withRedirectsReported()
-                                    .format());
-        }
     }
 }

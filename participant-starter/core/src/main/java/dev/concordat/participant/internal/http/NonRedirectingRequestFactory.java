@@ -1,13 +1,14 @@
 package dev.concordat.participant.internal.http;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.net.URI;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -16,20 +17,9 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class NonRedirectingRequestFactory implements ClientHttpRequestFactory {
 
-    /**
-     * The factories that are known to honor the redirect setting. They are listed by name because their libraries are
-     * optional.
-     */
-    private static final Set<String> SUPPORTED_FACTORIES = Set.of(
-            "org.springframework.http.client.HttpComponentsClientHttpRequestFactory",
-            "org.springframework.http.client.JdkClientHttpRequestFactory",
-            "org.springframework.http.client.JettyClientHttpRequestFactory",
-            "org.springframework.http.client.ReactorClientHttpRequestFactory");
-
     private final ClientHttpRequestFactory configured;
     private final Supplier<ClientHttpRequestFactory> nonRedirecting;
-    private final Supplier<Boolean> redirectsDisabled =
-            SingletonSupplier.of(() -> isSupported() && !ClientRedirects.areFollowed(nonRedirecting()));
+    private final Supplier<Boolean> redirectsDisabled;
     private final boolean followRedirects;
 
     /**
@@ -45,6 +35,7 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
             boolean followRedirects) {
         this.configured = configured;
         this.nonRedirecting = SingletonSupplier.of(nonRedirecting);
+        this.redirectsDisabled = SingletonSupplier.of(() -> ClientRedirects.areDisabled(this.nonRedirecting.get()));
         this.followRedirects = followRedirects;
     }
 
@@ -55,29 +46,18 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
                 : new DeferredRequest(uri, method, this);
     }
 
-    ClientHttpRequestFactory configured() {
-        return configured;
-    }
-
-    ClientHttpRequestFactory nonRedirecting() {
-        return nonRedirecting.get();
-    }
-
-    boolean followRedirects() {
-        return followRedirects;
+    ClientHttpResponse execute(DeferredRequest request) throws IOException {
+        if (request.getHeaders().getFirst(TransactionHeader.NAME) == null) {
+            return request.send(configured);
+        }
+        if (!canDisableRedirects()) {
+            return request.send(nonRedirecting.get());
+        }
+        ClientRedirects.markReported(request.getHeaders());
+        return new DeferredResponse(request.send(nonRedirecting.get()), followRedirects);
     }
 
     public boolean canDisableRedirects() {
         return redirectsDisabled.get();
-    }
-
-    private boolean isSupported() {
-        Class<?> type = nonRedirecting().getClass();
-        // Boot's variant of SimpleClientHttpRequestFactory is a nested subclass.
-        return SUPPORTED_FACTORIES.contains(type.getName())
-                || (type.getSuperclass() != null
-                        && type.getSuperclass()
-                                .getName()
-                                .equals("org.springframework.http.client.SimpleClientHttpRequestFactory"));
     }
 }

@@ -24,7 +24,7 @@ public final class RestClients {
     /** Adds the interceptor to a template that one of Spring Boot's builders is building. */
     public static void customize(RestTemplate template, BranchPropagationInterceptor interceptor) {
         List<ClientHttpRequestInterceptor> chain = template.getInterceptors();
-        if (chain.stream().noneMatch(BranchPropagationInterceptor.class::isInstance)) {
+        if (!hasInterceptor(chain)) {
             chain.add(interceptor);
         }
         instrument(template, interceptor);
