@@ -41,11 +41,7 @@ public final class IncomingCall {
     private boolean contextPropagated;
     private @Nullable BranchesHeader computedHeader;
 
-    public IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported) {
-        this(scope, withdrawal, redirectsReported, false);
-    }
-
-    IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported, boolean compactAccepted) {
+    public IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported, boolean compactAccepted) {
         this.compactAccepted = compactAccepted;
         this.scope = scope;
         this.withdrawal = withdrawal;
@@ -196,9 +192,9 @@ public final class IncomingCall {
             return registry.sealAndReportFailure(List.of());
         }
         Set<BranchKey> withdrawn =
-                withdrawal.withdraw(prepared.stream().map(this::key).toList());
+                withdrawal.withdraw(prepared.stream().map(scope::key).toList());
         List<BranchId> rolledBack = prepared.stream()
-                .filter(branch -> withdrawn.contains(key(branch)))
+                .filter(branch -> withdrawn.contains(scope.key(branch)))
                 .toList();
         if (rolledBack.size() < prepared.size()) {
             LOG.warn(
@@ -210,9 +206,5 @@ public final class IncomingCall {
                             .toList());
         }
         return registry.sealAndReportFailure(rolledBack);
-    }
-
-    private BranchKey key(BranchId branch) {
-        return scope.key(branch);
     }
 }

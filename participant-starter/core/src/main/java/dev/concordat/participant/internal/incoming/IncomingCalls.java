@@ -52,7 +52,7 @@ public record IncomingCalls(
                 .orElseGet(
                         () -> BranchScope.readOnly(ReadOnlyHeader.parse(marker).timeLeft(), System::nanoTime));
         scope.setPolicy(policy, false);
-        return new IncomingCall(scope, Withdrawal.NONE, true);
+        return new IncomingCall(scope, Withdrawal.NONE, true, false);
     }
 
     /** Opens an enlisted call. */

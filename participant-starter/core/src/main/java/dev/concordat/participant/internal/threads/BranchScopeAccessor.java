@@ -33,9 +33,4 @@ public final class BranchScopeAccessor implements ThreadLocalAccessor<BranchScop
     public void setValue() {
         ThreadBinding.switchTo(null);
     }
-
-    @Override
-    public void restore(BranchScope previous) {
-        ThreadBinding.switchTo(previous);
-    }
 }

@@ -134,9 +134,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         boolean returned = false;
         try {
             WebAsyncUtils.getAsyncManager(request)
-                    .registerCallableInterceptor(
-                            BranchContextFilter.class,
-                            new ScopedCallable(response.scope(), response.call()::markContextPropagated));
+                    .registerCallableInterceptor(BranchContextFilter.class, new ScopedCallable(response.call()));
             chain.doFilter(request, chainResponse);
             returned = true;
         } finally {

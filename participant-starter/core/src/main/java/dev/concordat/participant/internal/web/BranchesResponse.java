@@ -25,8 +25,6 @@ import org.springframework.web.util.ContentCachingResponseWrapper;
  */
 final class BranchesResponse extends HttpServletResponseWrapper {
 
-    private static final int CONFLICT = 409;
-
     private final ContentCachingResponseWrapper buffer;
     private final IncomingCall call;
 
@@ -113,39 +111,34 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     /** Replaces a response that must not be sent with an error; returns whether it did. */
     private boolean replaceIfRefused(int status) throws IOException {
-        return scope().isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
+        Optional<Problem> refusal =
+                scope().isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
+        if (refusal.isPresent()) {
+            reset();
+            writeHeader(true, Problem.CONFLICT, null);
+            Problems.send(this, refusal.get());
+        }
+        return refusal.isPresent();
     }
 
     /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
-    private boolean refuseSuccessAfterRejectedWrite(int status) throws IOException {
+    private Optional<Problem> refuseSuccessAfterRejectedWrite(int status) {
         writeHeader(false, status, null);
-        Optional<Problem> rejected = call.rejectedWrite();
-        if (rejected.isEmpty() || status >= SC_BAD_REQUEST || isCommitted()) {
-            return false;
-        }
-        reset();
-        writeHeader(true, CONFLICT, null);
-        Problems.send(this, rejected.get());
-        return true;
+        return call.rejectedWrite().filter(problem -> status < SC_BAD_REQUEST && !isCommitted());
     }
 
-    private boolean refuseRedirect(int status) throws IOException {
+    private Optional<Problem> refuseRedirect(int status) {
         if (!call.mustNotRedirect(status)) {
-            return false;
+            return Optional.empty();
         }
-        reset();
-        writeHeader(true, CONFLICT, null);
-        Problems.send(
-                this,
-                new Problem(
-                        CONFLICT,
-                        "redirect-in-transaction",
-                        "Redirect inside a global transaction",
-                        "this response would redirect (" + status
-                                + "), and a client that follows redirects automatically would lose the branches that it"
-                                + " reports. Nothing was done. Use a client from Spring Boot's builders, which handle"
-                                + " redirects in global transactions, or disable redirects in the client"));
-        return true;
+        return Optional.of(new Problem(
+                Problem.CONFLICT,
+                "redirect-in-transaction",
+                "Redirect inside a global transaction",
+                "this response would redirect (" + status
+                        + "), and a client that follows redirects automatically would lose the branches that it"
+                        + " reports. Nothing was done. Use a client from Spring Boot's builders, which handle"
+                        + " redirects in global transactions, or disable redirects in the client"));
     }
 
     @Override

@@ -40,7 +40,6 @@ import org.springframework.util.function.SingletonSupplier;
 final class RequestForwarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestForwarder.class);
-    private static final int CONFLICT = 409;
     private static final int BAD_GATEWAY = 502;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -229,7 +228,7 @@ final class RequestForwarder {
         Problems.send(
                 response,
                 new Problem(
-                        CONFLICT,
+                        Problem.CONFLICT,
                         "held-elsewhere",
                         "Held by another instance",
                         "instance " + holder.instance()

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.web;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.IncomingCall;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.context.request.NativeWebRequest;
@@ -12,20 +13,17 @@ import org.springframework.web.context.request.async.CallableProcessingIntercept
  */
 final class ScopedCallable implements CallableProcessingInterceptor {
 
-    private final BranchScope scope;
-    private final Runnable onStart;
+    private final IncomingCall call;
     private BranchScope.@Nullable Binding binding;
 
-    /** {@code onStart} runs when the callable starts with the context. */
-    ScopedCallable(BranchScope scope, Runnable onStart) {
-        this.scope = scope;
-        this.onStart = onStart;
+    ScopedCallable(IncomingCall call) {
+        this.call = call;
     }
 
     @Override
     public <T> void preProcess(NativeWebRequest request, Callable<T> task) {
-        onStart.run();
-        binding = scope.bind();
+        call.markContextPropagated();
+        binding = call.scope().bind();
     }
 
     @Override

@@ -76,7 +76,8 @@ class IncomingCallTest {
                             .filter(branch -> gone.contains(branch.branch().value()))
                             .collect(Collectors.<BranchKey>toSet());
                 },
-                redirectsReported);
+                redirectsReported,
+                false);
     }
 
     private void prepare() {

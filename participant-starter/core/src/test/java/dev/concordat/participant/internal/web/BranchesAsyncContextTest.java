@@ -40,7 +40,7 @@ class BranchesAsyncContextTest {
             Duration.ofSeconds(20),
             System::nanoTime);
     private final MockHttpServletResponse response = new MockHttpServletResponse();
-    private final IncomingCall answer = new IncomingCall(scope, Withdrawal.NONE, true);
+    private final IncomingCall answer = new IncomingCall(scope, Withdrawal.NONE, true, false);
     private final BranchesResponse branches = new BranchesResponse(response, answer);
     private final AsyncContext delegate = Mockito.mock();
     private final AsyncContext context = new BranchesAsyncContext(delegate, branches);
@@ -129,7 +129,7 @@ class BranchesAsyncContextTest {
     @Test
     void callableRunsEntirelyInTheScope() {
         answer.markAsync();
-        ScopedCallable callable = new ScopedCallable(scope, answer::markContextPropagated);
+        ScopedCallable callable = new ScopedCallable(answer);
         ServletWebRequest request = new ServletWebRequest(new MockHttpServletRequest());
         Callable<String> task = () -> "done";
         callable.postProcess(request, task, null);
