@@ -86,7 +86,7 @@ final class AnnotationConflicts {
     }
 
     private void checkOptions(AnnotatedElement element, String location) {
-        GlobalTransactional annotation = AnnotatedElementUtils.findMergedAnnotation(element, GlobalTransactional.class);
+        GlobalTransactional annotation = GlobalTransactionalSource.findAnnotation(element);
         if (annotation != null) {
             addFailureOf(location, () -> OptionRules.conflicts(options(annotation))
                     .forEach(problem -> found.add(new Conflict(location, problem))));

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.annotation;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
 import java.lang.reflect.Method;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
@@ -24,29 +25,25 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
             "org.springframework.transaction.config.internalTransactionAdvisor";
 
     private final transient GlobalTransactionalSource source = new GlobalTransactionalSource();
-    private final transient Pointcut pointcut;
+    private final transient Pointcut pointcut = methodsWith(attributes -> true);
     private final transient Advice advice;
     private transient @Nullable BeanFactory beans;
 
     /** Takes a supplier, because advisors are created before most other beans. */
     public GlobalTransactionalAdvisor(Supplier<GlobalTransactionTemplate> template) {
         this.advice = new GlobalTransactionalInterceptor(source, template);
-        this.pointcut = new StaticMethodMatcherPointcut() {
-            @Override
-            public boolean matches(Method method, Class<?> type) {
-                return source.find(method, type).isPresent();
-            }
-        };
     }
 
     /** Matches the methods that resume a saga. */
     Pointcut resumeMethods() {
+        return methodsWith(attributes -> attributes.resume() != null);
+    }
+
+    private Pointcut methodsWith(Predicate<GlobalTransactionalSource.Attributes> condition) {
         return new StaticMethodMatcherPointcut() {
             @Override
             public boolean matches(Method method, Class<?> type) {
-                return source.attributes(method, type)
-                        .filter(found -> found.resume() != null)
-                        .isPresent();
+                return source.attributes(method, type).filter(condition).isPresent();
             }
         };
     }

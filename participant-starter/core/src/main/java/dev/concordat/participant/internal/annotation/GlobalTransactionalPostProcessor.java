@@ -1,5 +1,8 @@
 package dev.concordat.participant.internal.annotation;
 
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.Propagation;
+import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -14,8 +17,12 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanClassLoaderAware;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Ensures that every annotated bean has the advisor directly outside its local transaction, however its proxy was
@@ -26,7 +33,7 @@ public final class GlobalTransactionalPostProcessor
 
     private final Supplier<GlobalTransactionalAdvisor> advisor;
     private final Set<Object> earlyReferences = ConcurrentHashMap.newKeySet();
-    private final AnnotationValidator validator = new AnnotationValidator();
+    private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
     private @Nullable ClassLoader loader = ClassUtils.getDefaultClassLoader();
 
     /** Takes a supplier, because post-processors are created before all other beans. */
@@ -57,10 +64,15 @@ public final class GlobalTransactionalPostProcessor
             return bean;
         }
         Class<?> type = AopUtils.getTargetClass(bean);
-        if (!validator.isCandidate(type) || !AopUtils.canApply(advisor.get(), type)) {
+        if (!isCandidate(type) || !AopUtils.canApply(advisor.get(), type)) {
             return bean;
         }
-        validator.check(ClassUtils.getUserClass(type));
+        Class<?> userClass = ClassUtils.getUserClass(type);
+        if (checked.add(userClass)) {
+            for (Method method : ReflectionUtils.getUniqueDeclaredMethods(userClass)) {
+                refuseInListener(method);
+            }
+        }
         if (bean instanceof Advised proxy) {
             placeAdvisor(proxy, name);
             adviseResumeMethods(proxy, type);
@@ -72,6 +84,25 @@ public final class GlobalTransactionalPostProcessor
                             + " interceptor cannot be added. Do not set 'opaque' on the proxy");
         }
         return proxy(bean);
+    }
+
+    /** A fast check that rules out most classes. */
+    static boolean isCandidate(Class<?> type) {
+        return AnnotationUtils.isCandidateClass(type, GlobalTransactional.class);
+    }
+
+    /** Applies the restriction that Spring has had for {@code @Transactional} since 6.1. */
+    private static void refuseInListener(Method method) {
+        GlobalTransactional annotation = GlobalTransactionalSource.findAnnotation(method);
+        if (annotation != null
+                && AnnotatedElementUtils.hasAnnotation(method, TransactionalEventListener.class)
+                && annotation.propagation() != Propagation.REQUIRES_NEW
+                && annotation.propagation() != Propagation.NOT_SUPPORTED) {
+            throw new IllegalStateException("@TransactionalEventListener method must not be annotated with"
+                    + " @GlobalTransactional unless its propagation is REQUIRES_NEW or"
+                    + " NOT_SUPPORTED, as the transaction that published the event has ended or is"
+                    + " about to end: " + method);
+        }
     }
 
     private void placeAdvisor(Advised proxy, String name) {
@@ -89,11 +120,7 @@ public final class GlobalTransactionalPostProcessor
             proxy.removeAdvisor(globalIndex);
             localIndex = indexOf(proxy, TransactionInterceptor.class);
         }
-        if (localIndex >= 0) {
-            proxy.addAdvisor(localIndex, advisor.get());
-        } else {
-            proxy.addAdvisor(advisor.get());
-        }
+        proxy.addAdvisor(localIndex >= 0 ? localIndex : proxy.getAdvisorCount(), advisor.get());
     }
 
     private void adviseResumeMethods(Advised proxy, Class<?> type) {

@@ -42,11 +42,7 @@ final class GlobalTransactionalSource {
         }
     }
 
-    /** Returns the options of a method when it is called on an object of this class; empty if it is not annotated. */
-    Optional<GlobalTransactionOptions> find(Method method, Class<?> type) {
-        return attributes(method, type).map(Attributes::options);
-    }
-
+    /** Returns the attributes of a method when it is called on an object of this class; empty if it is not annotated. */
     Optional<Attributes> attributes(Method method, Class<?> type) {
         return method.getDeclaringClass() == Object.class
                 ? Optional.empty()
@@ -82,7 +78,7 @@ final class GlobalTransactionalSource {
         return found;
     }
 
-    private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {
+    static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {
         return AnnotatedElementUtils.findMergedAnnotation(element, GlobalTransactional.class);
     }
 

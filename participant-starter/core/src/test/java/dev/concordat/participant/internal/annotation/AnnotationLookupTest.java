@@ -47,7 +47,8 @@ class AnnotationLookupTest {
 
     private static Optional<String> name(Class<?> declaring, String method, Class<?> type) throws Exception {
         return new GlobalTransactionalSource()
-                .find(declaring.getMethod(method), type)
+                .attributes(declaring.getMethod(method), type)
+                .map(GlobalTransactionalSource.Attributes::options)
                 .map(GlobalTransactionOptions::name);
     }
 
@@ -66,14 +67,14 @@ class AnnotationLookupTest {
 
     @Test
     void methodsOfObjectAreNeverMatched() throws Exception {
-        assertThat(new GlobalTransactionalSource().find(Object.class.getMethod("toString"), Said.class))
+        assertThat(new GlobalTransactionalSource().attributes(Object.class.getMethod("toString"), Said.class))
                 .isEmpty();
     }
 
     @Test
     void classWithoutTheAnnotationIsRuledOutEarly() {
-        assertThat(new AnnotationValidator().isCandidate(Said.class)).isTrue();
-        assertThat(new AnnotationValidator().isCandidate(String.class)).isFalse();
+        assertThat(GlobalTransactionalPostProcessor.isCandidate(Said.class)).isTrue();
+        assertThat(GlobalTransactionalPostProcessor.isCandidate(String.class)).isFalse();
     }
 
     /** A bean whose rollback does not abort the global transaction. */
