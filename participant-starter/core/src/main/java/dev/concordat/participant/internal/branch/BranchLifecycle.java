@@ -64,12 +64,8 @@ final class BranchLifecycle {
         return open(idGenerator::next);
     }
 
-    /** Chooses a branch id; throws {@link IllegalArgumentException} if it would be too long. */
-    private interface IdSupplier {
-        BranchId next();
-    }
-
-    private BranchId open(IdSupplier idSupplier) {
+    /** The supplier throws {@link IllegalArgumentException} if the id would be too long. */
+    private BranchId open(Supplier<BranchId> idSupplier) {
         if (sealed) {
             throw new IllegalStateException(
                     "the transaction has already ended in this service, so no more work can join it");
@@ -83,7 +79,7 @@ final class BranchLifecycle {
         }
         BranchId branch;
         try {
-            branch = idSupplier.next();
+            branch = idSupplier.get();
         } catch (IllegalArgumentException tooLong) {
             throw ownBranch == null ? tooLong : exceeded(ExceededLimit.depth(ownBranch));
         }

@@ -65,9 +65,7 @@ public final class CallBranches {
      */
     public void recordResponse(BranchId call, BranchesHeader header) {
         synchronized (registry) {
-            requireNestedIn(call, header);
-            lifecycle.close(call, new Responded());
-            recordLocks(header);
+            close(call, header);
             workCount += recordSuccess(header);
         }
     }
@@ -80,9 +78,7 @@ public final class CallBranches {
      */
     public void recordErrorResponse(BranchId call, BranchesHeader header) {
         synchronized (registry) {
-            requireNestedIn(call, header);
-            lifecycle.close(call, new Responded());
-            recordLocks(header);
+            close(call, header);
             recordFailure(header);
             causes.addIfTryRemains(header);
             // A callee that has taken a lock sends the same notice as one that has lost a call.
@@ -150,11 +146,11 @@ public final class CallBranches {
         }
     }
 
-    private void recordLocks(BranchesHeader header) {
-        for (BranchesHeader.Entry entry : header.branches()) {
-            if (entry.isLocked()) {
-                registry.markLocked();
-            }
+    private void close(BranchId call, BranchesHeader header) {
+        requireNestedIn(call, header);
+        lifecycle.close(call, new Responded());
+        if (header.branches().stream().anyMatch(Entry::isLocked)) {
+            registry.markLocked();
         }
     }
 

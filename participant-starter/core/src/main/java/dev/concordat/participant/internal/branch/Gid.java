@@ -7,6 +7,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.ClusterIds;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The name of a prepared transaction, unique within the database server. It consists of a fixed prefix, the cluster,
@@ -78,46 +79,36 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
 
     /** Extracts transaction and branch, without the cluster, from a gid of any owner; empty if the text is not a branch's gid. */
     public static Optional<BranchKey> branchOf(String text) {
-        String[] parts = text.split(":", -1);
-        if (parts.length != PARTS || !parts[0].equals(SCHEME)) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(new BranchKey(new TransactionId(parts[2]), new BranchId(parts[3]), null));
-        } catch (IllegalArgumentException malformed) {
-            return Optional.empty();
-        }
+        return read(text, parts -> new BranchKey(new TransactionId(parts[2]), new BranchId(parts[3]), null));
     }
 
     /** Extracts the participant name without validation; the empty string if the text is not a Concordat gid. */
     public static String participantOf(String text) {
-        String[] parts = text.split(":", -1);
-        return parts.length == PARTS && parts[0].equals(SCHEME) ? parts[4] : "";
+        return read(text, parts -> parts[4]).orElse("");
     }
 
     /** Parses a gid of any participant, with the deciding cluster as its owner's; empty if it is malformed. */
     public static Optional<Gid> parse(String text) {
-        String[] parts = text.split(":", -1);
-        try {
-            return parts.length == PARTS
-                    ? parse(new Owner(parts[1], new ParticipantName(parts[4])), text)
-                    : Optional.empty();
-        } catch (IllegalArgumentException malformed) {
-            return Optional.empty();
-        }
+        return read(text, parts -> of(new Owner(parts[1], new ParticipantName(parts[4])), parts));
     }
 
     /** Parses a gid of any cluster; empty if it is malformed or belongs to another participant. */
     public static Optional<Gid> parse(Owner owner, String text) {
+        return participantOf(text).equals(owner.participant().value())
+                ? read(text, parts -> of(owner, parts))
+                : Optional.empty();
+    }
+
+    private static Gid of(Owner owner, String[] parts) {
+        BranchKey key = owner.key(parts[1], new TransactionId(parts[2]), new BranchId(parts[3]));
+        return new Gid(owner, key, Duration.ofMillis(Long.parseLong(parts[5])));
+    }
+
+    private static <T> Optional<T> read(String text, Function<String[], T> reader) {
         String[] parts = text.split(":", -1);
-        if (parts.length != PARTS
-                || !parts[0].equals(SCHEME)
-                || !parts[4].equals(owner.participant().value())) {
-            return Optional.empty();
-        }
+        boolean isGid = parts.length == PARTS && parts[0].equals(SCHEME);
         try {
-            BranchKey key = owner.key(parts[1], new TransactionId(parts[2]), new BranchId(parts[3]));
-            return Optional.of(new Gid(owner, key, Duration.ofMillis(Long.parseLong(parts[5]))));
+            return isGid ? Optional.of(reader.apply(parts)) : Optional.empty();
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }

@@ -17,7 +17,9 @@ sealed interface RegisteredBranch {
      *
      * @param self the participant that owns the registry
      */
-    Optional<ParticipantName> mayBePreparedAt(ParticipantName self);
+    default Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
+        return Optional.empty();
+    }
 
     /** A branch whose id is assigned and that has not ended. */
     record Open() implements RegisteredBranch {
@@ -65,28 +67,13 @@ sealed interface RegisteredBranch {
     }
 
     /** A local transaction that was rolled back and whose work is not required. */
-    record RolledBack() implements RegisteredBranch {
-        @Override
-        public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
-            return Optional.empty();
-        }
-    }
+    record RolledBack() implements RegisteredBranch {}
 
     /** A local transaction whose work is part of a held branch, which has the same id or another one. */
-    record Joined() implements RegisteredBranch {
-        @Override
-        public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
-            return Optional.empty();
-        }
-    }
+    record Joined() implements RegisteredBranch {}
 
     /** A call that has returned and whose branches are registered under their own ids. */
-    record Responded() implements RegisteredBranch {
-        @Override
-        public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
-            return Optional.empty();
-        }
-    }
+    record Responded() implements RegisteredBranch {}
 
     /**
      * A branch of a failed call, or of work that was retried. A commit never lists it, so it ends through its
