@@ -113,9 +113,9 @@ public record ConcordatProperties(
             @DefaultValue("5s") Duration leaseInterval,
             @DefaultValue("30s") Duration maxSilence) {
 
-        /** The effective mode, from {@code migrate} and {@code initializeSchema}. */
-        DatabaseInitializationMode effectiveInitializationMode() {
-            return migrate ? initializeSchema : DatabaseInitializationMode.NEVER;
+        /** Whether both {@code migrate} and {@code initializeSchema} let the starter create its tables. */
+        boolean createsSchema() {
+            return migrate && initializeSchema == DatabaseInitializationMode.ALWAYS;
         }
     }
 

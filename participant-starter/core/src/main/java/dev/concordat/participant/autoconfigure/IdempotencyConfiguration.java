@@ -12,7 +12,6 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,7 +35,7 @@ class IdempotencyConfiguration {
                 identity.participant(),
                 idempotency,
                 purge,
-                properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS);
+                properties.participant().createsSchema());
     }
 
     @Bean

@@ -25,7 +25,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -76,7 +75,7 @@ class LockConfiguration {
     @ConditionalOnMissingBean
     FencingTokens concordatFencingTokens(
             ObjectProvider<DataSource> dataSource, ConcordatProperties properties, StrictMode mode) {
-        boolean mayCreate = properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS;
+        boolean mayCreate = properties.participant().createsSchema();
         return new JdbcFencingTokens(dataSource.getObject(), mayCreate, mode);
     }
 

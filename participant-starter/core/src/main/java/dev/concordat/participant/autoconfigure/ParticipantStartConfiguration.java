@@ -8,7 +8,6 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -49,7 +48,7 @@ class ParticipantStartConfiguration {
 
     private static DatabaseInitializer.Settings settings(ConcordatProperties properties) {
         return new DatabaseInitializer.Settings(
-                properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS,
+                properties.participant().createsSchema(),
                 properties.recovery().grace(),
                 properties.recovery().startWait(),
                 properties.recovery().interval(),

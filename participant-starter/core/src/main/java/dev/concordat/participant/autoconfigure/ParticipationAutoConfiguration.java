@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.properties.WritesOutsideProperties;
@@ -18,7 +17,6 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -44,11 +42,9 @@ class ParticipationAutoConfiguration {
     @ConditionalOnMissingBean
     OutsideWrites concordatOutsideWrites(
             WritesOutsideProperties properties, BeanFactory beans, ObjectProvider<ContextlessWork> contextless) {
-        List<String> applicationPackages =
-                AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
         return new OutsideWrites(
                 properties.writesOutside(),
-                new CallSites(applicationPackages),
+                StrictModeConfiguration.callSites(beans),
                 System::nanoTime,
                 contextless.getIfAvailable(ContextlessWork::lenient));
     }

@@ -27,9 +27,11 @@ class StrictModeConfiguration {
     static ContextlessWork concordatContextlessWork(Environment environment, BeanFactory beans) {
         boolean reactorPropagates = isAuto(environment, "auto")
                 && ClassUtils.isPresent("io.micrometer.context.ContextRegistry", ScopePolicy.class.getClassLoader());
-        List<String> applicationPackages =
-                AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
-        return new ContextlessWork(StrictMode.of(environment), reactorPropagates, new CallSites(applicationPackages));
+        return new ContextlessWork(StrictMode.of(environment), reactorPropagates, callSites(beans));
+    }
+
+    static CallSites callSites(BeanFactory beans) {
+        return new CallSites(AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of());
     }
 
     @Bean

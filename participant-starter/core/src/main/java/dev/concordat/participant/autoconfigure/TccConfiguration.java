@@ -29,7 +29,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -75,28 +74,29 @@ class TccConfiguration {
     }
 
     private static TccRuntime.@Nullable ParticipantComponents participation(ApplicationContext context) {
-        if (context.getBeanProvider(DataSourceVerifier.class).getIfAvailable() == null) {
+        DataSourceVerifier verifier =
+                context.getBeanProvider(DataSourceVerifier.class).getIfAvailable();
+        if (verifier == null) {
             return null;
         }
-        boolean createSchema =
-                context.getBean(ConcordatProperties.class).participant().effectiveInitializationMode()
-                        == DatabaseInitializationMode.ALWAYS;
+        ConcordatProperties properties = context.getBean(ConcordatProperties.class);
+        Identity identity = context.getBean(Identity.class);
         return new TccRuntime.ParticipantComponents(
                 context.getBean(Enlister.class),
                 context.getBean(ResourceRegistry.class),
                 new TccSchema(
-                        context.getBean(Identity.class).owner(),
-                        createSchema,
-                        context.getBean(DataSourceVerifier.class)::afterSingletonsInstantiated),
+                        identity.owner(),
+                        properties.participant().createsSchema(),
+                        verifier::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
-                guards(context),
-                new ResolvedBranches(
-                        branch -> coordinators(context, branch),
-                        context.getBean(Identity.class).participant()),
-                context.getBean(ConcordatProperties.class).phaseTwo().poolSize(),
+                new PlaceholderBranches(
+                        branch -> coordinators(context, branch).orElseThrow(),
+                        context.getBean(ResourceRouter.class),
+                        identity.participant()),
+                new ResolvedBranches(branch -> coordinators(context, branch), identity.participant()),
+                properties.phaseTwo().poolSize(),
                 context.getBean(FenceProperties.class).retention().orElse(null),
-                context.getBean(PurgeProperties.class)
-                        .participants(context.getBean(Identity.class).participant()));
+                context.getBean(PurgeProperties.class).participants(identity.participant()));
     }
 
     private static Optional<CoordinatorClient> coordinators(ApplicationContext context, BranchKey branch) {
@@ -104,13 +104,6 @@ class TccConfiguration {
         String id = branch.cluster();
         return (id == null ? Optional.of(clusters.defaultCluster()) : clusters.find(id))
                 .map(cluster -> cluster.client());
-    }
-
-    private static PlaceholderBranches guards(ApplicationContext context) {
-        return new PlaceholderBranches(
-                branch -> coordinators(context, branch).orElseThrow(),
-                context.getBean(ResourceRouter.class),
-                context.getBean(Identity.class).participant());
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -6,21 +6,20 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.boot.sql.init.DatabaseInitializationMode;
 
 class InitializeSchemaTest {
-    private static DatabaseInitializationMode mode(Map<String, String> settings) {
+    private static boolean createsSchema(Map<String, String> settings) {
         return new Binder(new MapConfigurationPropertySource(settings))
                 .bindOrCreate("concordat", ConcordatProperties.class)
                 .participant()
-                .effectiveInitializationMode();
+                .createsSchema();
     }
 
     @Test
     void createsTheFenceUnlessEitherPropertySwitchesThatOff() {
-        assertThat(mode(Map.of())).isEqualTo(DatabaseInitializationMode.ALWAYS);
-        assertThat(mode(Map.of("concordat.participant.initialize-schema", "never")))
-                .isEqualTo(DatabaseInitializationMode.NEVER);
-        assertThat(mode(Map.of("concordat.participant.migrate", "false"))).isEqualTo(DatabaseInitializationMode.NEVER);
+        assertThat(createsSchema(Map.of())).isTrue();
+        assertThat(createsSchema(Map.of("concordat.participant.initialize-schema", "never")))
+                .isFalse();
+        assertThat(createsSchema(Map.of("concordat.participant.migrate", "false"))).isFalse();
     }
 }
