@@ -1,12 +1,10 @@
 package dev.concordat.participant.internal.initiator;
 
+import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -20,11 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class IncompleteCommits {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncompleteCommits.class);
-    private static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private final LongSupplier nanoTime;
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
-    private final Map<String, Long> lastWarnings = new HashMap<>();
+    private final ExpiringCache<String, Boolean> warned;
 
     /** Creates a reporter without listeners. */
     public IncompleteCommits() {
@@ -32,7 +29,7 @@ public final class IncompleteCommits {
     }
 
     IncompleteCommits(LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
+        this.warned = new ExpiringCache<>(Integer.MAX_VALUE, INTERVAL, nanoTime);
     }
 
     /** Adds a listener, which receives the name of each late participant of each such transaction. */
@@ -46,8 +43,10 @@ public final class IncompleteCommits {
      * @param waited the configured wait; zero means that the application chose not to wait, which needs no warning
      */
     void report(TransactionId transaction, Collection<String> participants, Duration waited) {
-        List<String> due = waited.isZero() ? List.of() : dueForWarning(participants);
-        for (String participant : due) {
+        for (String participant : participants) {
+            if (waited.isZero() || !warned.putIfAbsent(participant, true)) {
+                continue;
+            }
             LOG.warn(
                     "A global transaction is committed, but its method returned before a participant confirmed the commit."
                             + " Until it does, its database shows the old data. Check the participant's health and log, or"
@@ -57,17 +56,5 @@ public final class IncompleteCommits {
                     waited);
         }
         listeners.forEach(participants::forEach);
-    }
-
-    private synchronized List<String> dueForWarning(Collection<String> participants) {
-        long now = nanoTime.getAsLong();
-        lastWarnings.values().removeIf(last -> now - last >= INTERVAL_NANOS);
-        List<String> due = new ArrayList<>();
-        for (String participant : participants) {
-            if (lastWarnings.putIfAbsent(participant, now) == null) {
-                due.add(participant);
-            }
-        }
-        return due;
     }
 }

@@ -2,9 +2,10 @@ package dev.concordat.participant.internal.resource;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.OrderType;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.AbortResult;
-import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.WireName;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -135,12 +136,9 @@ public final class PhaseTwo implements AutoCloseable {
         }
     }
 
+    /** Returns the result that makes the coordinator repeat the order; empty for a vote, which has none. */
     private static Optional<OrderResult> retryLater(Order order, String detail) {
-        return switch (order) {
-            case PREPARE -> Optional.empty();
-            case COMMIT -> Optional.of(new OrderResult(CommitResult.RETRY, detail));
-            case ABORT -> Optional.of(new OrderResult(AbortResult.RETRY, detail));
-        };
+        return Optional.<WireName>ofNullable(OrderType.of(order).retry()).map(retry -> new OrderResult(retry, detail));
     }
 
     @Override

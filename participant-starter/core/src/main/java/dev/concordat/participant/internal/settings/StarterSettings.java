@@ -20,14 +20,11 @@ public final class StarterSettings {
     public static void check(ConfigurableEnvironment environment) {
         checkEnabled(environment.getProperty(ENABLED, "true"));
         for (SettingFinding finding : SettingsCheck.run(environment, "", StarterSettings::isSecurity, false)) {
+            String problem = finding.key() + ": " + finding.problem() + ". " + finding.remedy() + ".";
             if (finding.fatal()) {
-                throw new InvalidSettingException(
-                        finding.key() + ": " + finding.problem() + ". " + finding.remedy() + ".",
-                        "Correct or remove " + finding.key() + ".");
+                throw new InvalidSettingException(problem, "Correct or remove " + finding.key() + ".");
             }
-            LOG.warn(
-                    "A property needs attention, problem={}",
-                    finding.key() + ": " + finding.problem() + ". " + finding.remedy() + ".");
+            LOG.warn("A property needs attention, problem={}", problem);
         }
     }
 
