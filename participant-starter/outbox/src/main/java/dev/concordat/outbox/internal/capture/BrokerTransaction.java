@@ -23,11 +23,10 @@ public final class BrokerTransaction {
         this.scope = scope;
     }
 
-    /** Adds a message to this transaction and to the current global one. */
-    public synchronized void send(Outbox.Encoder encoder) {
+    /** Adds a message to this transaction and to the current global one, and returns it. */
+    public synchronized Message send(Outbox.Encoder encoder) {
         if (scope == null || !scope.equals(BranchScope.current().orElse(null))) {
-            outbox.send(encoder);
-            return;
+            return outbox.send(encoder);
         }
         Message message = outbox.encode(scope, encoder);
         LocalMessages local = outbox.localMessages(scope);
@@ -37,6 +36,7 @@ public final class BrokerTransaction {
             local.add(message);
             withdrawals.add(() -> local.withdraw(message));
         }
+        return message;
     }
 
     /** Stores the messages that no local transaction stores. */

@@ -80,8 +80,8 @@ public final class Outbox {
                         + " send, or give up atomicity for it with @GlobalTransactional(propagation = NOT_SUPPORTED)");
     }
 
-    /** Adds a message to the current global transaction. */
-    public void send(Encoder encoder) {
+    /** Adds a message to the current global transaction, and returns it. */
+    public Message send(Encoder encoder) {
         BranchScope scope = BranchScope.current().orElseThrow();
         Message message = encode(scope, encoder);
         LocalMessages local = localMessages(scope);
@@ -90,6 +90,7 @@ public final class Outbox {
         } else {
             messagesOf(scope).store(message, scope, held.get());
         }
+        return message;
     }
 
     /** Begins tracking a transaction that the application runs on a broker's client. */

@@ -60,31 +60,25 @@ final class DraftMessage {
         if (method.endsWith("Property")) {
             return access(properties, String.valueOf(arguments[0]), method, arguments, 1);
         }
-        switch (method) {
-            case "getPropertyNames" -> {
-                return Collections.enumeration(List.copyOf(properties.keySet()));
+        return switch (method) {
+            case "getPropertyNames" -> Collections.enumeration(List.copyOf(properties.keySet()));
+            case "getMapNames" -> Collections.enumeration(List.copyOf(entries.keySet()));
+            case "propertyExists" -> properties.containsKey(arguments[0]);
+            case "itemExists" -> entries.containsKey(arguments[0]);
+            case "clearProperties" -> {
+                properties.clear();
+                yield null;
             }
-            case "getMapNames" -> {
-                return Collections.enumeration(List.copyOf(entries.keySet()));
-            }
-            case "propertyExists", "itemExists" -> {
-                return (method.equals("itemExists") ? entries : properties).containsKey(arguments[0]);
-            }
-            case "clearProperties" -> properties.clear();
             case "clearBody" -> {
                 value = null;
                 entries.clear();
                 bytes.reset();
+                yield null;
             }
-            case "reset" -> {}
-            case "getBody" -> {
-                return isMap ? entries : value != null ? value : bytes.toByteArray();
-            }
-            default -> {
-                return body(method, arguments);
-            }
-        }
-        return null;
+            case "reset" -> null;
+            case "getBody" -> isMap ? entries : value != null ? value : bytes.toByteArray();
+            default -> body(method, arguments);
+        };
     }
 
     private @Nullable Object body(String method, @Nullable Object[] arguments) throws IOException, JMSException {

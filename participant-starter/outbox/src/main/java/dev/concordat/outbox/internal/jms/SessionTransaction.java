@@ -1,5 +1,6 @@
 package dev.concordat.outbox.internal.jms;
 
+import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.BrokerTransaction;
 import dev.concordat.outbox.internal.capture.Outbox;
 
@@ -14,8 +15,8 @@ final class SessionTransaction {
         current = outbox.beginBrokerTransaction();
     }
 
-    void send(Outbox.Encoder encoder) {
-        current.send(encoder);
+    Message send(Outbox.Encoder encoder) {
+        return current.send(encoder);
     }
 
     void end(boolean commit) {

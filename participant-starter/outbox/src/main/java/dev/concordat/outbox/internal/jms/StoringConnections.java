@@ -1,5 +1,6 @@
 package dev.concordat.outbox.internal.jms;
 
+import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.context.BranchScope;
 import jakarta.jms.BytesMessage;
@@ -19,8 +20,7 @@ import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a JMS provider that sending needs. It stores messages in the outbox and contacts no broker. */
@@ -67,7 +67,8 @@ record StoringConnections(String channel, Outbox outbox) {
         });
     }
 
-    private @Nullable Object session(String method, @Nullable Object[] arguments, Consumer<Outbox.Encoder> store)
+    private @Nullable Object session(
+            String method, @Nullable Object[] arguments, Function<Outbox.Encoder, Message> store)
             throws JMSException {
         return switch (method) {
             case "createProducer" -> producer((Destination) arguments[0], store);
@@ -87,7 +88,7 @@ record StoringConnections(String channel, Outbox outbox) {
         };
     }
 
-    private MessageProducer producer(@Nullable Destination fixed, Consumer<Outbox.Encoder> store) {
+    private MessageProducer producer(@Nullable Destination fixed, Function<Outbox.Encoder, Message> store) {
         Map<String, @Nullable Object> settings = new HashMap<>(Map.of(
                 "DeliveryMode",
                 DeliveryMode.PERSISTENT,
@@ -110,7 +111,9 @@ record StoringConnections(String channel, Outbox outbox) {
 
     /** All overloads have the form [destination,] message [, deliveryMode, priority, timeToLive]. */
     private void send(
-            Map<String, @Nullable Object> settings, @Nullable Object[] arguments, Consumer<Outbox.Encoder> store)
+            Map<String, @Nullable Object> settings,
+            @Nullable Object[] arguments,
+            Function<Outbox.Encoder, Message> store)
             throws JMSException {
         if (arguments[arguments.length - 1] instanceof CompletionListener) {
             throw Outbox.unsupported("An asynchronous send");
@@ -134,14 +137,11 @@ record StoringConnections(String channel, Outbox outbox) {
             throw new JMSException(
                     "JMS allows the priorities 0 to 9 and the delivery modes 1 and 2, but the message has " + delivery);
         }
-        AtomicReference<String> assigned = new AtomicReference<>();
-        store.accept((id, trace) -> {
-            assigned.set(id);
-            return JmsEnvelope.encode(message, destination, delivery, channel, id, trace);
-        });
+        Message stored =
+                store.apply((id, trace) -> JmsEnvelope.encode(message, destination, delivery, channel, id, trace));
         // A provider's own message, which the application forwards, accepts only that provider's values.
         if (Proxy.isProxyClass(message.getClass())) {
-            setSendHeaders(message, "ID:" + assigned.get(), destination, delivery);
+            setSendHeaders(message, "ID:" + stored.id(), destination, delivery);
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -100,14 +99,8 @@ public final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V>, Ou
         if (record.headers().lastHeader(KafkaHeaders.REPLY_TOPIC) != null && isRequestReply()) {
             throw Outbox.unsupported("sendAndReceive");
         }
-        Consumer<Outbox.Encoder> target = transaction == null ? outbox::send : transaction::send;
-        AtomicReference<Message> stored = new AtomicReference<>();
-        target.accept((id, headers) -> {
-            Message message = encoder.encode(record, channel, id, headers);
-            stored.set(message);
-            return message;
-        });
-        RecordMetadata metadata = metadata(Objects.requireNonNull(stored.get()));
+        Outbox.Encoder encode = (id, headers) -> encoder.encode(record, channel, id, headers);
+        RecordMetadata metadata = metadata(transaction == null ? outbox.send(encode) : transaction.send(encode));
         if (callback != null) {
             callback.onCompletion(metadata, null);
         }

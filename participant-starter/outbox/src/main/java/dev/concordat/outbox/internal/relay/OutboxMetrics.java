@@ -36,37 +36,33 @@ public final class OutboxMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder(
-                        "concordat.outbox.backlog",
-                        () -> measure(reading -> reading.committed().messages(), Double::sum))
+        count("concordat.outbox.backlog", reading -> reading.committed().messages())
                 .description("Committed messages that have not been published")
                 .register(registry);
-        Gauge.builder(
-                        "concordat.outbox.backlog.age",
-                        () -> measure(reading -> reading.committed().oldestSeconds(), Math::max))
+        age("concordat.outbox.backlog.age", reading -> reading.committed().oldestSeconds())
                 .description("Time since the oldest committed and unpublished message was stored")
-                .baseUnit("seconds")
                 .register(registry);
-        Gauge.builder(
-                        "concordat.outbox.failing",
-                        () -> measure(reading -> reading.committed().failing(), Double::sum))
+        count("concordat.outbox.failing", reading -> reading.committed().failing())
                 .description("Messages whose last attempt failed, each of which holds up its key")
                 .register(registry);
-        Gauge.builder(
-                        "concordat.outbox.held",
-                        () -> measure(reading -> reading.held().messages(), Double::sum))
+        count("concordat.outbox.held", reading -> reading.held().messages())
                 .description("Held messages, which wait for the outcome of their transaction")
                 .register(registry);
-        Gauge.builder(
-                        "concordat.outbox.held.age",
-                        () -> measure(reading -> reading.held().oldestSeconds(), Math::max))
+        age("concordat.outbox.held.age", reading -> reading.held().oldestSeconds())
                 .description("Time since the oldest held message was stored")
-                .baseUnit("seconds")
                 .register(registry);
         FunctionCounter.builder("concordat.outbox.published", this, self ->
                         (double) self.relays.get().published())
                 .description("Messages that this instance has published")
                 .register(registry);
+    }
+
+    private Gauge.Builder<?> count(String name, ToDoubleFunction<Reading> metric) {
+        return Gauge.builder(name, () -> measure(metric, Double::sum));
+    }
+
+    private Gauge.Builder<?> age(String name, ToDoubleFunction<Reading> metric) {
+        return Gauge.builder(name, () -> measure(metric, Math::max)).baseUnit("seconds");
     }
 
     /** Returns NaN while a database is unreachable. */

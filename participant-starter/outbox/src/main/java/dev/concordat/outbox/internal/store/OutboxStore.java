@@ -129,8 +129,7 @@ public final class OutboxStore {
 
     private Backlog measure(String condition) {
         OutboxTable outboxTable = table();
-        return new JdbcTemplate(dataSource)
-                .query(
+        return jdbc().query(
                         "select count(*), count(last_error), " + outboxTable.oldestSeconds() + " from "
                                 + outboxTable.name() + " where participant = ? and " + condition,
                         (row, number) -> new Backlog(row.getLong(1), row.getLong(2), Math.max(0, row.getDouble(3))),
@@ -141,7 +140,7 @@ public final class OutboxStore {
     /** Deletes the backlog and describes its messages, for the clean-up after a test. */
     public List<String> discard() {
         OutboxTable outboxTable = table();
-        JdbcTemplate jdbc = new JdbcTemplate(dataSource);
+        JdbcTemplate jdbc = jdbc();
         Map<Long, String> unpublished = new LinkedHashMap<>();
         jdbc.query(
                 "select id, destination, last_error from " + outboxTable.name()

@@ -68,7 +68,7 @@ public final class RelayQueue {
 
     /** Returns the oldest messages of the lanes that have not failed. */
     public Page next(int limit, Exclusions exclusions) {
-        return page(select(FAILED, "order by id limit " + limit, exclusions), limit);
+        return page(FAILED, "order by id", limit, exclusions);
     }
 
     /** Like {@link #next}, but only for the lanes of the newest messages. */
@@ -80,28 +80,19 @@ public final class RelayQueue {
                 (result, number) -> result.getString(1),
                 table.owner(),
                 channel);
-        return page(
-                lanes.isEmpty()
-                        ? List.of()
-                        : select(
-                                FAILED,
-                                "and lane in (" + String.join(", ", lanes) + ") order by id limit " + limit,
-                                exclusions),
-                limit);
+        return lanes.isEmpty()
+                ? new Page(List.of(), false)
+                : page(FAILED, "and lane in (" + String.join(", ", lanes) + ") order by id", limit, exclusions);
     }
 
     /** Returns the failed messages whose retries have been due the longest. */
     public Page retries(int limit, Exclusions exclusions) {
         String now = table.dialect().now();
-        return page(
-                select(
-                        "retry_at > " + now,
-                        "and retry_at <= " + now + " order by retry_at, id limit " + limit,
-                        exclusions),
-                limit);
+        return page("retry_at > " + now, "and retry_at <= " + now + " order by retry_at, id", limit, exclusions);
     }
 
-    private Page page(List<Row> rows, int limit) {
+    private Page page(String blocksLane, String suffix, int limit, Exclusions exclusions) {
+        List<Row> rows = select(blocksLane, suffix + " limit " + limit, exclusions);
         List<Entry> entries = new ArrayList<>();
         long largeBytes = 0;
         for (Row row : rows) {
