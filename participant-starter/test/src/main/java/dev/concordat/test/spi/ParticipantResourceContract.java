@@ -20,8 +20,9 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import java.security.SecureRandom;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -46,10 +47,11 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int CONCURRENT_COMMITS = 4;
+    private static final TransactionIds IDS = new TransactionIds(InstantSource.system());
 
     private final Enlister enlister =
             new ScopeEnlister(name -> true, transaction -> null, false, ContextlessWork.lenient());
-    private final TransactionId transaction = newTransaction();
+    private final TransactionId transaction = IDS.next();
     private final String item = UUID.randomUUID().toString();
 
     /** For subclasses. */
@@ -202,7 +204,7 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
 
     /** Returns the key that the work will get in this test's transaction, as another transaction shows. */
     private BranchKey futureBranch() {
-        BranchKey sample = prepare(newTransaction(), UUID.randomUUID().toString());
+        BranchKey sample = prepare(IDS.next(), UUID.randomUUID().toString());
         rollBack(instance(enlister), sample);
         return OwningCluster.STANDARD.key(transaction, sample.branch());
     }
@@ -247,11 +249,5 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         }
         assertThat(result).matches(isFinal, "the final result within " + RETRY_TIMEOUT);
         return result;
-    }
-
-    private static TransactionId newTransaction() {
-        byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        new SecureRandom().nextBytes(random);
-        return TransactionId.of(System.currentTimeMillis(), random);
     }
 }

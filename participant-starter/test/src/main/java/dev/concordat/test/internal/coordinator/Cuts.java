@@ -39,8 +39,8 @@ final class Cuts {
     }
 
     void addTo(Router router) {
-        router.add("POST", CutRequest.PATH, request -> Response.ok(take(request.body(CutRequest.class))));
-        router.add("POST", CutResult.PATH, request -> Response.ok(record(request.body(CutResult.class))));
+        router.add("POST", CutRequest.PATH, request -> take(request.body(CutRequest.class)));
+        router.add("POST", CutResult.PATH, request -> record(request.body(CutResult.class)));
         router.add("DELETE", CutRequest.PATH + "/*", request -> {
             release(request.variable(1));
             return new Response(204, null);

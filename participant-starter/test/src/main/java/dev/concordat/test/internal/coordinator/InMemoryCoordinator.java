@@ -39,10 +39,7 @@ public final class InMemoryCoordinator implements AutoCloseable {
         new Turns(transactions, locks).addTo(router);
         new Cuts(leases, orders, transactions, faults).addTo(router);
         // A service with several clusters uses only those that confirm their id.
-        router.add(
-                "GET",
-                "/v1/cluster",
-                request -> Response.ok(Map.of("cluster", cluster, "leader", "n1", "members", List.of())));
+        router.add("GET", "/v1/cluster", request -> Map.of("cluster", cluster, "leader", "n1", "members", List.of()));
         server = serve(router, threads);
     }
 

@@ -31,28 +31,19 @@ final class Locks {
     }
 
     void addTo(Router router) {
-        router.add(
-                "PUT",
-                "/v1/transactions/*/locks",
-                request -> Response.ok(acquire(
-                        TransactionId.parse(request.variable(1)), request.body(TransactionLocksRequest.class))));
-        router.add(
-                "PUT",
-                "/v1/locks/*",
-                request -> Response.ok(
-                        acquire(new LockName(request.variable(1)).value(), request.body(TimedLockRequest.class))));
-        router.add(
-                "GET",
-                "/v1/locks/*",
-                request -> Response.ok(held(request.variable(1))
-                        .orElseThrow(() -> new Problem(404, "lock-not-held", "The lock is free."))));
+        router.add("PUT", "/v1/transactions/*/locks", this::acquireForTransaction);
+        router.add("PUT", "/v1/locks/*", this::acquireTimed);
+        router.add("GET", "/v1/locks/*", request -> held(request.variable(1))
+                .orElseThrow(() -> new Problem(404, "lock-not-held", "The lock is free.")));
         router.add("DELETE", "/v1/locks/*", request -> {
             release(request.variable(1), Long.parseLong(Problem.required(request.parameter("token"), "token")));
             return new Response(204, null);
         });
     }
 
-    private TransactionLocksView acquire(TransactionId id, TransactionLocksRequest request) {
+    private TransactionLocksView acquireForTransaction(Router.Request http) {
+        TransactionId id = TransactionId.parse(http.variable(1));
+        TransactionLocksRequest request = http.body(TransactionLocksRequest.class);
         List<String> names = Problem.required(request.names(), "names").stream()
                 .map(name -> new LockName(name).value())
                 .toList();
@@ -67,10 +58,7 @@ final class Locks {
     }
 
     private synchronized boolean tryAcquire(TransactionId id, List<String> names) {
-        TransactionView view = transactions.get(id).view();
-        if (view.reason() != null) {
-            throw new Problem(409, "transaction-aborted", "The transaction is aborted.", view.reason());
-        }
+        TransactionView view = Problem.requireNotAborted(transactions.get(id).view());
         if (view.decision() != null) {
             throw Problem.conflict("transaction-committed", "The transaction is committed.");
         }
@@ -83,7 +71,9 @@ final class Locks {
         return true;
     }
 
-    private LockView acquire(String name, TimedLockRequest request) {
+    private LockView acquireTimed(Router.Request http) {
+        String name = new LockName(http.variable(1)).value();
+        TimedLockRequest request = http.body(TimedLockRequest.class);
         AtomicReference<@Nullable LockView> acquired = new AtomicReference<>();
         Wait.until(Objects.requireNonNullElse(request.maxWait(), Duration.ZERO), () -> {
             acquired.set(tryAcquire(name, request));

@@ -24,13 +24,10 @@ record ParticipantRoutes(Leases leases, Orders orders, Transactions transactions
             @Nullable String channel) {}
 
     void addTo(Router router) {
-        router.add(
-                "PUT",
-                INSTANCE,
-                request -> Response.ok(leases.renew(
-                        new ParticipantName(request.variable(1)),
-                        request.variable(2),
-                        request.body(LeaseRequest.class))));
+        router.add("PUT", INSTANCE, request -> {
+            ParticipantName participant = new ParticipantName(request.variable(1));
+            return leases.renew(participant, request.variable(2), request.body(LeaseRequest.class));
+        });
         router.add("DELETE", INSTANCE, request -> {
             leases.deregister(request.variable(1), request.variable(2));
             orders.endPolls();
@@ -39,13 +36,13 @@ record ParticipantRoutes(Leases leases, Orders orders, Transactions transactions
         router.add(
                 "GET",
                 "/v1/participants",
-                request -> Response.ok(Map.of(
+                request -> Map.of(
                         "participants",
-                        leases.participants().stream().map(this::participant).toList())));
+                        leases.participants().stream().map(this::participant).toList()));
         router.add("POST", PollRequest.PATH, request -> {
             PollRequest poll = request.body(PollRequest.class);
             leases.recordPoll(poll.channel(), request.headers().containsKey(CutOrder.CONSENT_HEADER));
-            return Response.ok(orders.poll(poll));
+            return orders.poll(poll);
         });
     }
 

@@ -1,24 +1,21 @@
 package dev.concordat.test.internal.coordinator;
 
 import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.TransactionView;
 import org.jspecify.annotations.Nullable;
 
 /** An error response of the wire contract. */
 final class Problem extends RuntimeException {
 
-    private final int status;
-    private final String slug;
-    private final @Nullable String reason;
+    private final Body body;
 
     Problem(int status, String slug, String detail) {
         this(status, slug, detail, null);
     }
 
-    Problem(int status, String slug, String detail, @Nullable String reason) {
+    private Problem(int status, String slug, String detail, @Nullable String reason) {
         super(detail, null, false, false);
-        this.status = status;
-        this.slug = slug;
-        this.reason = reason;
+        body = new Body(ProblemType.PAGE + slug, slug, status, detail, reason);
     }
 
     static Problem invalid(String detail) {
@@ -27,6 +24,13 @@ final class Problem extends RuntimeException {
 
     static Problem conflict(String slug, String detail) {
         return new Problem(409, slug, detail);
+    }
+
+    static TransactionView requireNotAborted(TransactionView view) {
+        if (view.reason() != null) {
+            throw new Problem(409, "transaction-aborted", "The transaction is aborted.", view.reason());
+        }
+        return view;
     }
 
     /** Returns a field of a request body, which is null if the client left it out. */
@@ -38,7 +42,7 @@ final class Problem extends RuntimeException {
     }
 
     Response response() {
-        return new Response(status, new Body(ProblemType.PAGE + slug, slug, status, getMessage(), reason));
+        return new Response(body.status(), body);
     }
 
     record Body(

@@ -27,7 +27,8 @@ final class Router implements HttpHandler {
 
     @FunctionalInterface
     interface Handler {
-        Response handle(Request request) throws InterruptedException;
+        /** Returns a {@link Response}, or the body of one with status 200. */
+        Object handle(Request request) throws InterruptedException;
     }
 
     private record Route(String method, Pattern path, Handler handler) {}
@@ -71,16 +72,14 @@ final class Router implements HttpHandler {
     private Response respond(HttpExchange exchange) throws IOException, InterruptedException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         String path = exchange.getRequestURI().getRawPath();
+        String query = exchange.getRequestURI().getQuery();
         try {
             for (Route route : routes) {
                 Matcher matcher = route.path().matcher(path);
                 if (route.method().equals(exchange.getRequestMethod()) && matcher.matches()) {
-                    return route.handler()
-                            .handle(new Request(
-                                    matcher.toMatchResult(),
-                                    exchange.getRequestURI().getQuery(),
-                                    exchange.getRequestHeaders(),
-                                    body));
+                    Request request = new Request(matcher.toMatchResult(), query, exchange.getRequestHeaders(), body);
+                    Object result = route.handler().handle(request);
+                    return result instanceof Response response ? response : Response.ok(result);
                 }
             }
             throw new Problem(404, "not-found", "The in-memory coordinator does not serve " + path + ".");

@@ -30,10 +30,7 @@ record TransactionRoutes(Transactions transactions, Faults faults) {
                 "/v1/transactions",
                 request ->
                         new Response(201, transactions.begin(Transactions.newId(), request.body(BeginRequest.class))));
-        router.add(
-                "GET",
-                "/v1/transactions/*",
-                request -> Response.ok(transactions.get(id(request)).view()));
+        router.add("GET", "/v1/transactions/*", request -> transactions.get(id(request)).view());
         router.add(
                 "PUT",
                 "/v1/sagas/*",
@@ -65,16 +62,10 @@ record TransactionRoutes(Transactions transactions, Faults faults) {
         TransactionView view = fault == Faults.Commit.ABORT
                 ? transactions.abort(id, request.branches())
                 : transactions.commit(id, request);
-        if (fault == Faults.Commit.LOSE_RESPONSE) {
-            return LOST;
-        }
-        if (view.reason() != null) {
-            throw new Problem(409, "transaction-aborted", "The transaction is aborted.", view.reason());
-        }
-        return Response.ok(view);
+        return fault == Faults.Commit.LOSE_RESPONSE ? LOST : Response.ok(Problem.requireNotAborted(view));
     }
 
-    private Response commitAll(Router.Request request) throws InterruptedException {
+    private CommitsResponse commitAll(Router.Request request) throws InterruptedException {
         List<GroupedAnswer> responses = new ArrayList<>();
         for (GroupedCommit item : request.body(CommitsRequest.class).commits()) {
             Response response;
@@ -87,24 +78,24 @@ record TransactionRoutes(Transactions transactions, Faults faults) {
             responses.add(
                     new GroupedAnswer(item.transaction(), response.status(), Objects.requireNonNull(response.body())));
         }
-        return Response.ok(new CommitsResponse(responses));
+        return new CommitsResponse(responses);
     }
 
-    private Response abort(Router.Request request) {
+    private TransactionView abort(Router.Request request) {
         TransactionView view =
                 transactions.abort(id(request), request.body(AbortRequest.class).branches());
         if (view.reason() == null) {
             throw Problem.conflict("transaction-committed", "The transaction is committed.");
         }
-        return Response.ok(view);
+        return view;
     }
 
-    private Response outcomes(Router.Request request) {
-        return Response.ok(new OutcomesResponse(request.body(OutcomesRequest.class).inquiries().stream()
+    private OutcomesResponse outcomes(Router.Request request) {
+        return new OutcomesResponse(request.body(OutcomesRequest.class).inquiries().stream()
                 .map(inquiry -> new BranchOutcome(
                         inquiry.transaction(),
                         inquiry.branch(),
                         transactions.inquire(inquiry).wireName()))
-                .toList()));
+                .toList());
     }
 }

@@ -11,20 +11,22 @@ import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Decides transactions. Unlike a real coordinator it forgets none, and responds only after trying phase two. Thread-safe. */
 public final class Transactions {
 
+    private static final TransactionIds IDS = new TransactionIds(InstantSource.system());
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration MAX_LIFETIME = Duration.ofHours(1);
     private static final Duration MAX_SAGA_LIFETIME = Duration.ofDays(30);
@@ -46,9 +48,7 @@ public final class Transactions {
 
     /** Returns a new transaction id. */
     public static TransactionId newId() {
-        byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        ThreadLocalRandom.current().nextBytes(random);
-        return TransactionId.of(System.currentTimeMillis(), random);
+        return IDS.next();
     }
 
     public TransactionView beginSaga(TransactionId id, BeginRequest request) {

@@ -4,7 +4,6 @@ import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -32,18 +31,18 @@ final class Turns {
     }
 
     void addTo(Router router) {
-        router.add("GET", "/v1/sagas/*", request -> Response.ok(view(saga(request))));
+        router.add("GET", "/v1/sagas/*", request -> view(saga(request)));
         router.add("POST", "/v1/sagas/*/suspend", request -> {
             Transaction saga = saga(request);
             suspend(saga, request.body(SuspendRequest.class));
-            return respond(saga);
+            return Problem.requireNotAborted(saga.view());
         });
         router.add("POST", "/v1/sagas/*/resume", request -> {
             Transaction saga = saga(request);
             if (!resume(saga, request.body(ResumeRequest.class))) {
                 transactions.abort(saga.id(), null);
             }
-            return respond(saga);
+            return Problem.requireNotAborted(saga.view());
         });
     }
 
@@ -53,14 +52,6 @@ final class Turns {
             throw Problem.conflict("saga-conflict", "The transaction is not a saga.");
         }
         return transaction;
-    }
-
-    private static Response respond(Transaction saga) {
-        TransactionView view = saga.view();
-        if (view.reason() != null) {
-            throw new Problem(409, "transaction-aborted", "The transaction is aborted.", view.reason());
-        }
-        return Response.ok(view);
     }
 
     private Turn turnOf(Transaction saga) {
