@@ -2,6 +2,7 @@ package dev.concordat.protocol;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
  * Reader for the part of RFC 9651 that our headers use: lists of strings with parameters whose values are strings,
@@ -105,11 +106,8 @@ final class StructuredField {
         if (peek() == '-') {
             position++;
         }
-        int digits = position;
-        while (!isAtEnd() && isDigit(peek())) {
-            position++;
-        }
-        if (position == digits || position - digits > MAX_INTEGER_DIGITS) {
+        int digits = skipWhile(StructuredField::isDigit);
+        if (digits == 0 || digits > MAX_INTEGER_DIGITS) {
             throw malformed("an integer has 1 to 15 digits");
         }
         return Long.valueOf(text.substring(start, position));
@@ -117,10 +115,7 @@ final class StructuredField {
 
     private String token() {
         int start = position;
-        while (!isAtEnd() && isTokenCharacter(peek())) {
-            position++;
-        }
-        if (start == position || isDigit(text.charAt(start))) {
+        if (skipWhile(StructuredField::isTokenCharacter) == 0 || isDigit(text.charAt(start))) {
             throw malformed("a value is missing");
         }
         return text.substring(start, position);
@@ -128,37 +123,39 @@ final class StructuredField {
 
     private String key() {
         int start = position;
-        while (!isAtEnd() && isKeyCharacter(peek())) {
-            position++;
-        }
-        if (start == position) {
+        if (skipWhile(StructuredField::isKeyCharacter) == 0) {
             throw malformed("a parameter needs a name");
         }
         return text.substring(start, position);
     }
 
-    private static boolean isKeyCharacter(char c) {
+    private static boolean isKeyCharacter(int c) {
         return (c >= 'a' && c <= 'z') || isDigit(c) || c == '_' || c == '-' || c == '.' || c == '*';
     }
 
-    private static boolean isTokenCharacter(char c) {
+    private static boolean isTokenCharacter(int c) {
         return (c >= 'A' && c <= 'Z') || isKeyCharacter(c) || "!#$%&'+^`|~:/".indexOf(c) >= 0;
     }
 
-    private static boolean isDigit(char c) {
+    private static boolean isDigit(int c) {
         return c >= '0' && c <= '9';
     }
 
     private void skipSpaces() {
-        while (!isAtEnd() && peek() == ' ') {
-            position++;
-        }
+        skipWhile(c -> c == ' ');
     }
 
     private void skipBlanks() {
-        while (!isAtEnd() && (peek() == ' ' || peek() == '\t')) {
+        skipWhile(c -> c == ' ' || c == '\t');
+    }
+
+    /** Returns the number of skipped characters. */
+    private int skipWhile(IntPredicate matches) {
+        int start = position;
+        while (!isAtEnd() && matches.test(peek())) {
             position++;
         }
+        return position - start;
     }
 
     private char peek() {

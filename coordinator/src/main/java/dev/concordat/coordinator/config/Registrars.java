@@ -48,7 +48,7 @@ final class Registrars {
         return switch (type) {
             case ZOOKEEPER -> zooKeeper(service);
             case ETCD ->
-                new EtcdRegistrar(Etcd.withChangingPassword(http(), properties.username(), password()), service);
+                new EtcdRegistrar(new Etcd(http(), properties.username(), password()), service);
             case CONSUL -> new ConsulRegistrar(http(), service, token());
         };
     }

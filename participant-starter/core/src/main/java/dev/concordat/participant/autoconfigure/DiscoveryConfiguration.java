@@ -42,7 +42,7 @@ class DiscoveryConfiguration {
                             ? null
                             : CoordinatorBundle.open(
                                     bundles.getIfAvailable(), bundle, "concordat.discovery.ssl-bundle"));
-            return new EtcdRegistry(new Etcd(http, properties.username(), properties.password()));
+            return new EtcdRegistry(new Etcd(http, properties.username(), properties::password));
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(
                     "concordat.discovery.endpoints is not usable: " + e.getMessage() + ".",

@@ -34,21 +34,11 @@ public final class Etcd {
     /** The stored form of an entry. */
     record Value(@Nullable String url, @Nullable Map<String, String> metadata) {}
 
-    /** Creates a client, which authenticates if it has a user name. */
-    public Etcd(RegistryHttp http, @Nullable String username, @Nullable String password) {
-        this(username, () -> password, http);
-    }
-
-    private Etcd(@Nullable String username, Supplier<@Nullable String> password, RegistryHttp http) {
+    /** Creates a client, which authenticates if it has a user name, each time with the current password. */
+    public Etcd(RegistryHttp http, @Nullable String username, Supplier<@Nullable String> password) {
         this.http = http;
         this.username = username;
         this.password = password;
-    }
-
-    /** Creates a client that requests the current password for each authentication. */
-    public static Etcd withChangingPassword(
-            RegistryHttp http, @Nullable String username, Supplier<@Nullable String> password) {
-        return new Etcd(username, password, http);
     }
 
     /** Returns the entries of a service, without malformed ones. */

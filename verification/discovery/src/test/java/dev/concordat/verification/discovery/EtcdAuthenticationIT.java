@@ -40,9 +40,9 @@ class EtcdAuthenticationIT {
             RegistryHttp http = new RegistryHttp(List.of(url), null);
             await().atMost(Workspace.LIMIT)
                     .ignoreExceptions()
-                    .until(() -> new Etcd(http, null, null).services().isEmpty());
+                    .until(() -> new Etcd(http, null, () -> null).services().isEmpty());
             assertThat(server.isAlive()).isTrue();
-            Etcd etcd = new Etcd(http, "root", Registry.PASSWORD);
+            Etcd etcd = new Etcd(http, "root", () -> Registry.PASSWORD);
             ServiceEntry entry = new ServiceEntry("n1", URI.create("http://127.0.0.1:8700"), Map.of());
 
             etcd.ensure("concordat", entry, etcd.grant(Duration.ofHours(1)));
@@ -54,7 +54,7 @@ class EtcdAuthenticationIT {
             // Checking a password is slow, and can exceed the client's timeout on a busy machine.
             await().atMost(Workspace.LIMIT).ignoreExceptions().untilAsserted(() -> {
                 assertThat(etcd.entries("concordat")).containsExactly(entry);
-                assertThatThrownBy(() -> new Etcd(http, "root", "wrong").services())
+                assertThatThrownBy(() -> new Etcd(http, "root", () -> "wrong").services())
                         .hasMessageContaining("authenticate returned 400");
             });
         }
