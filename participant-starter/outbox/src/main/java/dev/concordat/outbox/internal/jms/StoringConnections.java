@@ -99,6 +99,8 @@ record StoringConnections(String channel, Outbox outbox) {
                 "DeliveryDelay",
                 0L));
         settings.put("Destination", fixed);
+settings.put("DisableMessageID", false);
+settings.put("DisableMessageTimestamp", false);
         return implement(MessageProducer.class, (method, arguments) -> {
             if (method.startsWith("set")) {
                 settings.put(method.substring(3), arguments[0]);
