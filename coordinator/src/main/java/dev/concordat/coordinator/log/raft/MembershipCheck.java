@@ -139,8 +139,8 @@ final class MembershipCheck {
                 }
             } catch (RuntimeException | Error e) {
                 LOGGER.atError().setCause(e).log("The membership check of this node failed and will be retried");
-                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            }
+                }
+LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
     }
 
