@@ -143,6 +143,14 @@ class JmsIT {
     }
 
     @Test
+    void producerHasTheDefaultsOfJms() {
+        work.both(() -> {
+            Boolean disabled = jms.execute(queue, (session, producer) -> producer.getDisableMessageID() || producer.getDisableMessageTimestamp());
+            assertThat(disabled).isFalse();
+        });
+    }
+
+    @Test
     void rejectsRequestReply() {
         assertThatThrownBy(() -> work.both(() -> jms.sendAndReceive(queue, session -> session.createTextMessage("?"))))
                 .isInstanceOf(BranchRefusedException.class)

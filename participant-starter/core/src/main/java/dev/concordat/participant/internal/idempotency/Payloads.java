@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.json.ValueComparison;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -111,9 +112,7 @@ final class Payloads {
 
     private record Matches(List<Match> rules, boolean ignored) {}
 
-    private static final ClassValue<Matches> MATCHES = new ClassValue<>() {
-        @Override
-        protected Matches computeValue(Class<?> type) {
+    private static final ClassValue<Matches> MATCHES = ClassValues.of(type -> {
             List<Class<?>> types = supertypes(type).distinct().toList();
             return new Matches(
                     RULES.stream()
@@ -122,8 +121,7 @@ final class Payloads {
                                     .map(each -> new Match(rule, each)))
                             .toList(),
                     types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith)));
-        }
-    };
+});
 
     private Payloads() {}
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.snapshot;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.annotation.LazyResults;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.support.LibraryMember;
@@ -74,9 +75,7 @@ final class UnevaluatedParts {
             "org.springframework.",
             "tools.jackson.");
 
-    private static final ClassValue<Boolean> IS_LAZY = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
+    private static final ClassValue<Boolean> IS_LAZY = ClassValues.of(type -> {
             List<String> names = supertypes(type).map(Class::getName).toList();
             boolean adHoc = type.isHidden() || type.isAnonymousClass();
             return LazyResults.isLazy(type)
@@ -84,8 +83,7 @@ final class UnevaluatedParts {
                     || (names.contains("java.sql.ResultSet") && !names.contains("javax.sql.rowset.CachedRowSet"))
                     || (adHoc && names.stream().anyMatch(name -> name.endsWith("Supplier")))
                     || (adHoc && Iterable.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type));
-        }
-    };
+});
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Deque<Object> pending = new ArrayDeque<>();
