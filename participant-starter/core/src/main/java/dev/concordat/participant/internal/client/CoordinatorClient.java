@@ -28,11 +28,6 @@ public final class CoordinatorClient {
     private final ParticipantDirectory participants;
     private final boolean awaitsCompletion;
 
-    /** Creates a client that records no observations. */
-    public CoordinatorClient(CoordinatorSettings settings) {
-        this(settings, ObservationRegistry.NOOP);
-    }
-
     /** Creates a client with its own connection pool. */
     public CoordinatorClient(CoordinatorSettings settings, ObservationRegistry observations) {
         this.transport = new CoordinatorTransport(settings);

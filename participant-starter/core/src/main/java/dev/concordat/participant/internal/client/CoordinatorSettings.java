@@ -1,9 +1,7 @@
 package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.RequestTimeouts;
-import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +26,6 @@ public record CoordinatorSettings(
         Duration hedgeAfter,
         @Nullable Supplier<SSLContext> tls,
         boolean awaitsCompletion) {
-
-    /** Creates settings with a fixed token and no SSL context, whose commits wait only for the decision. */
-    public CoordinatorSettings(
-            List<URI> urls,
-            @Nullable String token,
-            Duration connectTimeout,
-            Duration requestTimeout,
-            Duration hedgeAfter) {
-        this(
-                NodeSource.of(urls),
-                token == null ? null : () -> token,
-                connectTimeout,
-                requestTimeout,
-                hedgeAfter,
-                null,
-                false);
-    }
 
     /** Returns the settings that a request plan needs. */
     RequestTimeouts timeouts(int count) {

@@ -52,15 +52,7 @@ public final class ClusterContact {
 
     private record Unreachable(long since) implements State {}
 
-    /**
-     * Creates a tracker that uses the system clocks.
-     *
-     * @param outageTimeout how long the coordinators may be unreachable before branches are refused; zero means no limit
-     */
-    public ClusterContact(Duration outageTimeout) {
-        this(outageTimeout, System::nanoTime, InstantSource.system());
-    }
-
+    /** Branches are refused once the coordinators are unreachable for {@code outageTimeout}; zero means never. */
     ClusterContact(Duration outageTimeout, LongSupplier nanoClock, InstantSource clock) {
         this.outageTimeout = outageTimeout;
         this.nanoClock = nanoClock;

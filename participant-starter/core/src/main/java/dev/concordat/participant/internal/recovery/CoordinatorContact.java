@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.recovery;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -41,7 +42,7 @@ public final class CoordinatorContact {
     }
 
     private ClusterContact create(OwningCluster cluster) {
-        ClusterContact contact = new ClusterContact(outageTimeout);
+        ClusterContact contact = new ClusterContact(outageTimeout, System::nanoTime, InstantSource.system());
         contact.setInitialRegistration(() -> renewal.accept(cluster));
         return contact;
     }

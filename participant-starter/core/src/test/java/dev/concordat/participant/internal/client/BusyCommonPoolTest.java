@@ -84,6 +84,6 @@ class BusyCommonPoolTest {
     }
 
     private static CoordinatorClient clientOf(String url) {
-        return new CoordinatorClient(new CoordinatorSettings(List.of(URI.create(url)), null, BUDGET, BUDGET, BUDGET));
+        return TestClients.of(TestClients.settings(List.of(URI.create(url)), null, BUDGET, BUDGET, BUDGET));
     }
 }

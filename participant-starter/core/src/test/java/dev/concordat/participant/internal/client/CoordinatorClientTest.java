@@ -40,8 +40,8 @@ class CoordinatorClientTest {
     private final CoordinatorClient client = client("secret");
 
     private CoordinatorClient client(@Nullable String token) {
-        return new CoordinatorClient(
-                new CoordinatorSettings(List.of(URI.create(coordinator.url())), token, BUDGET, BUDGET, BUDGET));
+        return TestClients.of(
+                TestClients.settings(List.of(URI.create(coordinator.url())), token, BUDGET, BUDGET, BUDGET));
     }
 
     @AfterEach
@@ -82,7 +82,7 @@ class CoordinatorClientTest {
             return StubCoordinator.committing(request);
         });
         try (StubCoordinator other = new StubCoordinator()) {
-            CoordinatorClient shortTimeout = new CoordinatorClient(new CoordinatorSettings(
+            CoordinatorClient shortTimeout = TestClients.of(TestClients.settings(
                     List.of(URI.create(coordinator.url()), URI.create(other.url())),
                     null,
                     BUDGET,
@@ -113,7 +113,7 @@ class CoordinatorClientTest {
     /** For example when the leader has just died. */
     @Test
     void waitForCompletionTriesTheNextNodeIfOneIsDown() {
-        CoordinatorClient longTimeout = new CoordinatorClient(new CoordinatorSettings(
+        CoordinatorClient longTimeout = TestClients.of(TestClients.settings(
                 List.of(URI.create(ClosedPort.URL), URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET));
 
         longTimeout.awaitCompletion(ID, List.of(), BUDGET);
@@ -210,6 +210,6 @@ class CoordinatorClientTest {
     @Test
     void clientRequiresAtLeastOneCoordinator() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new CoordinatorSettings(List.of(), null, BUDGET, BUDGET, BUDGET));
+                .isThrownBy(() -> TestClients.settings(List.of(), null, BUDGET, BUDGET, BUDGET));
     }
 }

@@ -178,7 +178,7 @@ class CoordinatorTransportTest {
     void leaderIsTriedFirstOnceAnotherNodeNamesIt() {
         try (StubCoordinator leader = new StubCoordinator()) {
             coordinator.follow(leader);
-            CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
+            CoordinatorClient client = TestClients.of(TestClients.settings(
                     List.of(URI.create(coordinator.url()), URI.create(leader.url())), null, LONGEST, LONGEST, LONGEST));
 
             client.commit(TRANSACTION, List.of(), LONGEST, LONGEST);
@@ -215,11 +215,11 @@ class CoordinatorTransportTest {
     }
 
     private CommitReply commit(Duration budget) {
-        return new CoordinatorClient(settings(budget)).commit(TRANSACTION, List.of(), budget, budget);
+        return TestClients.of(settings(budget)).commit(TRANSACTION, List.of(), budget, budget);
     }
 
     private CoordinatorSettings settings(Duration budget) {
         Duration timeout = budget.compareTo(LONG) > 0 ? budget : Duration.ofMillis(900);
-        return new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, timeout, timeout, timeout);
+        return TestClients.settings(List.of(URI.create(coordinator.url())), null, timeout, timeout, timeout);
     }
 }

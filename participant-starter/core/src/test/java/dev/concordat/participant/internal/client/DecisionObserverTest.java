@@ -42,7 +42,7 @@ class DecisionObserverTest {
     private final StubCoordinator coordinator = new StubCoordinator();
     private final ObservationRegistry registry = ObservationRegistry.create();
     private final CoordinatorClient client = new CoordinatorClient(
-            new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET), registry);
+            TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET), registry);
 
     @AfterEach
     void stop() {

@@ -57,7 +57,7 @@ class HttpCallTest {
 
     private static CoordinatorClient client(Duration hedgeAfter, URI... urls) {
         SSLContext tls = TlsIdentity.anonymousSslContext(CA);
-        return new CoordinatorClient(
+        return TestClients.of(
                 new CoordinatorSettings(NodeSource.of(List.of(urls)), null, LONG, LONG, hedgeAfter, () -> tls, true));
     }
 

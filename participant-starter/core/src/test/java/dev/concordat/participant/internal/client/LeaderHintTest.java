@@ -37,7 +37,7 @@ class LeaderHintTest {
         try (StubCoordinator follower = new StubCoordinator();
                 StubCoordinator leader = new StubCoordinator()) {
             follower.respondWith(request -> new Response(200, "{\"leader\":\"" + leader.url() + "\"}"));
-            CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
+            CoordinatorClient client = TestClients.of(TestClients.settings(
                     List.of(URI.create(follower.url()), URI.create(leader.url() + "/")), null, BUDGET, BUDGET, BUDGET));
 
             client.leases()

@@ -25,7 +25,7 @@ class LegacyNodesTest {
     private static final String INVALID = "{\"type\":\"urn:concordat:problem:invalid-request\"}";
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
+    private final CoordinatorClient client = TestClients.of(TestClients.settings(
             List.of(URI.create(coordinator.url())), null, BUDGET, Duration.ofSeconds(5), Duration.ofSeconds(5)));
 
     @AfterEach

@@ -33,8 +33,8 @@ class OlderCoordinatorsTest {
     private final CoordinatorClient client = client("");
 
     private CoordinatorClient client(String slash) {
-        return new CoordinatorClient(
-                new CoordinatorSettings(List.of(URI.create(coordinator.url() + slash)), null, BUDGET, BUDGET, BUDGET));
+        return TestClients.of(
+                TestClients.settings(List.of(URI.create(coordinator.url() + slash)), null, BUDGET, BUDGET, BUDGET));
     }
 
     @AfterEach

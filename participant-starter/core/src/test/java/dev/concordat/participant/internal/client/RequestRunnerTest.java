@@ -153,7 +153,7 @@ class RequestRunnerTest {
                 .mapToObj(node -> URI.create("http://127.0.0.1:870" + node))
                 .toList();
         Duration requestTimeout = Duration.ofMillis(200);
-        CoordinatorSettings settings = new CoordinatorSettings(urls, null, requestTimeout, requestTimeout, hedgeAfter);
+        CoordinatorSettings settings = TestClients.settings(urls, null, requestTimeout, requestTimeout, hedgeAfter);
         return new RequestRunner(nodes, settings.timeouts(urls.size()), hedges, 0, RequestBudget.of(budget)).run();
     }
 

@@ -40,7 +40,7 @@ class RequestRunnerWaitTest {
         Duration minute = Duration.ofMinutes(1);
         return new RequestRunner(
                         nodeSender,
-                        new CoordinatorSettings(List.of(url), null, minute, minute, minute).timeouts(1),
+                        TestClients.settings(List.of(url), null, minute, minute, minute).timeouts(1),
                         new HedgeBudget(),
                         0,
                         RequestBudget.of(budget))

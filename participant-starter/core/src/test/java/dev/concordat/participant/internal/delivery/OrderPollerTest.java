@@ -3,8 +3,7 @@ package dev.concordat.participant.internal.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchResult;
@@ -36,7 +35,7 @@ class OrderPollerTest {
     private final BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> slowOrder = new CompletableFuture<>();
     private final OrderPoller poller = new OrderPoller(
-            new CoordinatorClient(new CoordinatorSettings(
+            TestClients.of(TestClients.settings(
                             List.of(URI.create(first.url()), URI.create(second.url())), null, LIMIT, LIMIT, LIMIT))
                     .polls(),
             new ParticipantName("bank"),

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.client.NodeSource;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.internal.discovery.ServiceEntry;
@@ -189,7 +190,7 @@ class DiscoveryClientTest {
     }
 
     private static CoordinatorClient client(NodeSource source) {
-        CoordinatorClient client = new CoordinatorClient(
+        CoordinatorClient client = TestClients.of(
                 new CoordinatorSettings(source, () -> "secret", BUDGET, BUDGET, BUDGET, null, false));
         assertThat(client.checkCluster()).isEmpty();
         return client;

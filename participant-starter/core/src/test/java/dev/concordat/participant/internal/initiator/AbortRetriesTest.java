@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Request;
@@ -33,8 +33,8 @@ class AbortRetriesTest {
     private final StubCoordinator coordinator = new StubCoordinator();
     private final List<Request> accepted = new CopyOnWriteArrayList<>();
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
-    private final CoordinatorClient client = new CoordinatorClient(
-            new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, LONG, LONG, LONG));
+    private final CoordinatorClient client = TestClients.of(
+            TestClients.settings(List.of(URI.create(coordinator.url())), null, LONG, LONG, LONG));
     private final AbortRetries retries = new AbortRetries(client, 2);
     private final Initiator initiator = Initiators.of(
             client,

@@ -10,8 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.branch.LocalWork;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.HeldEnlistment;
@@ -48,8 +47,8 @@ class CompletionTest {
 
     private Initiator initiator(Duration budget) {
         Initiator fresh = Initiators.of(
-                new CoordinatorClient(
-                        new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
+                TestClients.of(
+                        TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                 new InitiatorSettings(
                         new ParticipantName("travel"),
                         Duration.ofMinutes(1),

@@ -12,8 +12,7 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.branch.AbortCause;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
@@ -48,7 +47,7 @@ class CoordinatedTransactionTemplateTest {
     private final PlatformTransactionManager manager = Mockito.mock();
     private final GlobalTransactionTemplate template = Initiators.template(
             Initiators.of(
-                    new CoordinatorClient(new CoordinatorSettings(
+                    TestClients.of(TestClients.settings(
                             List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                     new InitiatorSettings(
                             new ParticipantName("travel"),

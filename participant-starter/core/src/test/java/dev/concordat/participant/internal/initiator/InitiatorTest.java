@@ -7,8 +7,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.UnknownOutcomeException;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
@@ -46,8 +45,8 @@ class InitiatorTest {
 
     private Initiator initiator(Duration budget, Duration awaitCompletion, PrepareMode prepare) {
         Initiator fresh = Initiators.of(
-                new CoordinatorClient(
-                        new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
+                TestClients.of(
+                        TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                 new InitiatorSettings(
                         new ParticipantName("travel"),
                         Duration.ofMinutes(1),

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.client.NodeSource;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -36,7 +37,7 @@ class TimedLockFaultsTest {
 
     private final StubCoordinator first = new StubCoordinator();
     private final StubCoordinator second = new StubCoordinator();
-    private final CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
+    private final CoordinatorClient client = TestClients.of(new CoordinatorSettings(
             NodeSource.of(List.of(URI.create(first.url()), URI.create(second.url()))),
             null,
             Duration.ofSeconds(5),

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.StubResource;
@@ -40,7 +39,7 @@ class InDoubtResolverTest {
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
             resource.router(),
-            TestDefaults.clusters(new CoordinatorClient(new CoordinatorSettings(
+            TestDefaults.clusters(TestClients.of(TestClients.settings(
                             List.of(URI.create(coordinator.url())),
                             null,
                             Duration.ofSeconds(5),

@@ -6,15 +6,15 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.client.LeaseReply;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.ParticipantName;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +31,8 @@ class LeaseTest {
     private static final String PATH = "/v1/participants/bank/instances/i-1";
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final ClusterContact contact = new ClusterContact(Duration.ofNanos(1));
+    private final ClusterContact contact =
+            new ClusterContact(Duration.ofNanos(1), System::nanoTime, InstantSource.system());
     private final AtomicLong nanos = new AtomicLong();
     private volatile LeaseRequest request = new LeaseRequest("http://localhost:1", null);
     private final Lease lease = leaseOf(List.of("i-1"));
@@ -55,7 +56,7 @@ class LeaseTest {
 
     private Lease leaseOf(List<String> names) {
         return new Lease(
-                new CoordinatorClient(new CoordinatorSettings(
+                TestClients.of(TestClients.settings(
                         List.of(URI.create(coordinator.url())),
                         null,
                         Duration.ofSeconds(5),

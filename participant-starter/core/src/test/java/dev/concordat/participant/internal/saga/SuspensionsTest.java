@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.SagaNotSuspendedException;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.TestClients;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ResumeRequest;
@@ -62,7 +61,7 @@ class SuspensionsTest {
             URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
             Suspensions suspensions = new Suspensions(
                     TestDefaults.clusters(
-                            new CoordinatorClient(new CoordinatorSettings(List.of(url), null, LIMIT, LIMIT, LIMIT))),
+                            TestClients.of(TestClients.settings(List.of(url), null, LIMIT, LIMIT, LIMIT))),
                     new ParticipantName("agency"));
 
             assertThatThrownBy(() -> suspensions.claim(SAGA, LIMIT))

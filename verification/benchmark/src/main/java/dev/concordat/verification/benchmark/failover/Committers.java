@@ -2,16 +2,19 @@ package dev.concordat.verification.benchmark.failover;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.client.NodeSource;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import io.micrometer.observation.ObservationRegistry;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +54,15 @@ final class Committers implements AutoCloseable {
         List<URI> rotated = IntStream.range(0, coordinators.size())
                 .mapToObj(i -> coordinators.get((client + i) % coordinators.size()))
                 .toList();
-        return new CoordinatorClient(new CoordinatorSettings(
-                rotated, token, Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofMillis(500)));
+        return newClient(rotated, token, Duration.ofSeconds(5), Duration.ofMillis(500));
+    }
+
+    /** Creates a client whose commits wait only for the decision. */
+    static CoordinatorClient newClient(List<URI> urls, @Nullable String token, Duration timeout, Duration hedgeAfter) {
+        Supplier<String> tokens = token == null ? null : () -> token;
+        CoordinatorSettings settings = new CoordinatorSettings(
+                NodeSource.of(urls), tokens, Duration.ofSeconds(1), timeout, hedgeAfter, null, false);
+        return new CoordinatorClient(settings, ObservationRegistry.NOOP);
     }
 
     private void commitAll(int client, CoordinatorClient coordinators) {

@@ -2,8 +2,6 @@ package dev.concordat.verification.benchmark.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.benchmark.Settings;
 import dev.concordat.verification.stack.StackPlan;
@@ -81,8 +79,8 @@ class FailoverBenchmark {
         try (FailoverCluster cluster = new FailoverCluster(plan, token);
                 AckingParticipant participant = new AckingParticipant(address)) {
             cluster.start();
-            CommitCheck evidence = new CommitCheck(new CoordinatorClient(new CoordinatorSettings(
-                    cluster.urls(), token, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(5))));
+            CommitCheck evidence = new CommitCheck(
+                    Committers.newClient(cluster.urls(), token, Duration.ofSeconds(10), Duration.ofSeconds(5)));
             measurement.run(cluster, participant.url(), new Experiments(cluster, evidence));
             report.add("acknowledged commits asked for again: " + evidence.checked() + ", lost or changed: "
                     + evidence.violations().size());
