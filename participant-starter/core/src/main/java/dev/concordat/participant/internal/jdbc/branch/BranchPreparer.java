@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -147,7 +148,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
 
     /** A replica can be promoted while a branch runs there, and then accepts PREPARE. */
     @Override
-    public void prepare(Gid gid, OpenBranch.Preparation preparation) throws SQLException {
+    public void prepare(Gid gid, Sql.Action preparation) throws SQLException {
         if (onReplica) {
             throw Refusals.onReplica(start.key());
         }

@@ -9,7 +9,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
-import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -25,14 +25,14 @@ public final class PreparedBranches {
 
     private final DialectPart<BranchStore> store;
     private final Gid.Owner owner;
-    private final FenceJournal journal;
+    private final JdbcFenceJournal journal;
     private final SlotAllocator slots;
     private final PrimaryTracker primaryTracker = new PrimaryTracker();
     private final RepeatedCallHint repeatedCallHint = new RepeatedCallHint(System::nanoTime);
     private final ExpiringCache<BranchKey, String> gidCache =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
 
-    public PreparedBranches(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, SlotAllocator slots) {
+    public PreparedBranches(DataSource phaseTwo, Gid.Owner owner, JdbcFenceJournal journal, SlotAllocator slots) {
         this.store = new DialectPart<>(phaseTwo, Dialect::branches);
         this.owner = owner;
         this.journal = journal;
@@ -47,7 +47,7 @@ public final class PreparedBranches {
         return owner;
     }
 
-    public FenceJournal journal() {
+    public JdbcFenceJournal journal() {
         return journal;
     }
 

@@ -5,7 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.SlotClaims;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
-import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -218,7 +218,7 @@ public final class SlotAllocator {
          *
          * @throws BranchRefusedException if the server has no free slot; nothing is prepared then
          */
-        void prepare(BranchKey key, String gid, OpenBranch.Preparation preparation) throws SQLException {
+        void prepare(BranchKey key, String gid, Sql.Action preparation) throws SQLException {
             server.update(claims -> {
                 preparingGid = gid;
                 claims.markPreparing(gid);

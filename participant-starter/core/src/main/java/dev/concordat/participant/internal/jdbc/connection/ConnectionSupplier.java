@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Supplies a lazy connection with the same DataSource and login as the one that the application acquired. */
+/** Opens or borrows a connection. */
 @FunctionalInterface
 public interface ConnectionSupplier {
 

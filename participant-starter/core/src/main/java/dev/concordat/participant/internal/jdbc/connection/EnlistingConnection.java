@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -28,7 +29,10 @@ public final class EnlistingConnection extends InterceptingConnection implements
     /** Set if the statement that is being created belongs to the session of a snapshot. */
     private @Nullable SnapshotStatements snapshotStatements;
 
-    /** {@code replacements} is used after the connection has been transferred to a held transaction. */
+    /**
+     * {@code replacements} is used after the connection has been transferred to a held transaction. It supplies a lazy
+     * connection with the same DataSource and login.
+     */
     public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
         SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment, this::isEnlisted);
         this.target = new TargetConnection(guard, () -> FilterBypass.wrap(replacements.get()));
@@ -157,7 +161,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         runSavepointOperation(() -> super.releaseSavepoint(savepoint));
     }
 
-    private void runSavepointOperation(HeldWork.SqlAction sqlAction) throws SQLException {
+    private void runSavepointOperation(Sql.Action sqlAction) throws SQLException {
         if (transaction.branch() instanceof HeldWork work) {
             work.runExclusively(sqlAction);
         } else {

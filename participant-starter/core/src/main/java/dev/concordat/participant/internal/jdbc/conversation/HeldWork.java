@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -131,19 +132,13 @@ public final class HeldWork extends LocalBranch {
     }
 
     /** Runs an operation other than an application statement, with exclusive use of the connection. */
-    public void runExclusively(SqlAction action) throws SQLException {
+    public void runExclusively(Sql.Action action) throws SQLException {
         held.lockConnection(this);
         try {
             action.run();
         } finally {
             held.unlockConnection();
         }
-    }
-
-    /** An operation on the held connection. */
-    @FunctionalInterface
-    public interface SqlAction {
-        void run() throws SQLException;
     }
 
     @Override

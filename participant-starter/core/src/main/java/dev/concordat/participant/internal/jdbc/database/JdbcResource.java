@@ -11,7 +11,7 @@ import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
-import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
 import dev.concordat.participant.internal.resource.DefaultResource;
 import dev.concordat.participant.spi.CommitOutcome;
@@ -46,7 +46,7 @@ public final class JdbcResource implements DefaultResource {
     public JdbcResource(
             DataSource phaseTwo,
             Gid.Owner owner,
-            FenceJournal journal,
+            JdbcFenceJournal journal,
             DeferredCallbacks callbacks,
             HeldTransactions held,
             SlotAllocator slots) {

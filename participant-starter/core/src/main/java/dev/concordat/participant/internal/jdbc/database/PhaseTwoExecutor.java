@@ -14,7 +14,7 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.WriteResult;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
@@ -34,7 +34,7 @@ final class PhaseTwoExecutor {
 
     private final PreparedBranches branches;
     private final Gid.Owner owner;
-    private final FenceJournal journal;
+    private final JdbcFenceJournal journal;
     private final PrimaryTracker primaryTracker;
     private final DeferredCallbacks callbacks;
     private final HeldTransactions held;

@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
 import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
@@ -16,7 +17,6 @@ import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchId;
@@ -49,14 +49,14 @@ final class BranchTrial implements OpenBranch.VoteContext {
     private static final int WAIT_SECONDS = 10;
 
     private final DatabaseEntry entry;
-    private final Login.Connector application;
+    private final ConnectionSupplier application;
     private final BranchStore store;
     private final Gid.Owner owner;
     private final Gid gid;
     private volatile String step = "connect";
 
     /** {@code application} opens a connection as the application gets it, through its wrappers. */
-    BranchTrial(DatabaseEntry entry, Login.Connector application) {
+    BranchTrial(DatabaseEntry entry, ConnectionSupplier application) {
         this.entry = entry;
         this.application = application;
         this.store = entry.database().resource().branches().store();
@@ -85,7 +85,7 @@ final class BranchTrial implements OpenBranch.VoteContext {
     }
 
     private Optional<Diagnosis> execute() throws SQLException {
-        try (BorrowedConnection borrowed = new BorrowedConnection(FilterBypass.wrap(application.connect()))) {
+        try (BorrowedConnection borrowed = new BorrowedConnection(FilterBypass.wrap(application.get()))) {
             Connection connection = borrowed.connection();
             Dialect dialect = new Dialects().of(connection);
             step = "list branches";
@@ -178,7 +178,7 @@ final class BranchTrial implements OpenBranch.VoteContext {
     }
 
     @Override
-    public void prepare(Gid gid, OpenBranch.Preparation preparation) throws SQLException {
+    public void prepare(Gid gid, Sql.Action preparation) throws SQLException {
         preparation.run();
     }
 

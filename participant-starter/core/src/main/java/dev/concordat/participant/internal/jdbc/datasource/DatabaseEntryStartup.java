@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class DatabaseEntryStartup {
     private final BiConsumer<ParticipatingDatabase, Runnable> start;
     private final Consumer<ParticipatingDatabase> complete;
 
-    private final Map<DatabaseEntry, Login.Connector> untried = new HashMap<>();
+    private final Map<DatabaseEntry, ConnectionSupplier> untried = new HashMap<>();
     private final Map<String, String> failedTrials = new ConcurrentHashMap<>();
 
     private final ReadOnlyAccounts accounts = new ReadOnlyAccounts();
@@ -157,13 +157,13 @@ final class DatabaseEntryStartup {
     }
 
     /** Schedules the trial of a new database; {@code application} opens a connection as the application gets it. */
-    void scheduleTrial(DatabaseEntry entry, Login.Connector application) {
+    void scheduleTrial(DatabaseEntry entry, ConnectionSupplier application) {
         untried.put(entry, application);
     }
 
     /** A server without prepared transactions has passed the check only if this service does not need them. */
     private void runTrial(DatabaseEntry entry) {
-        Login.Connector application = untried.get(entry);
+        ConnectionSupplier application = untried.get(entry);
         DatabaseStatus status = entry.checker().lastStatus();
         if (application != null && (status == null || status.slots() != 0)) {
             new BranchTrial(entry, application).run().ifPresent(finding -> {

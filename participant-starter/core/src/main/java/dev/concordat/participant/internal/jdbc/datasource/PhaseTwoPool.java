@@ -125,7 +125,7 @@ public final class PhaseTwoPool implements AutoCloseable {
     Connection openUnpooled() throws SQLException {
         return applicationPool == null
                 ? applicationDataSource.getConnection()
-                : applicationPool.login().connector().connect();
+                : applicationPool.login().connector().get();
     }
 
     /** Retires the pooled connections as they become idle. A DataSource that is shared with the application is left alone. */

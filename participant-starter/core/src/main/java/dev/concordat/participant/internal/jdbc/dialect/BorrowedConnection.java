@@ -33,12 +33,6 @@ public final class BorrowedConnection implements AutoCloseable {
         T run() throws SQLException;
     }
 
-    /** Statements that return a session to its normal state. */
-    @FunctionalInterface
-    public interface Cleanup {
-        void run() throws SQLException;
-    }
-
     /** Starts to record changes. Sends nothing, and does not fetch a lazy connection. */
     public BorrowedConnection(Connection connection) {
         this.connection = connection;
@@ -192,7 +186,7 @@ public final class BorrowedConnection implements AutoCloseable {
     }
 
     /** Runs the work and then, in any case, the cleanup. If only the cleanup fails, discards the connection silently. */
-    public static <T> T thenCleanUp(Connection connection, Work<T> work, Cleanup cleanup) throws SQLException {
+    public static <T> T thenCleanUp(Connection connection, Work<T> work, Sql.Action cleanup) throws SQLException {
         try {
             return work.run();
         } finally {
@@ -201,7 +195,7 @@ public final class BorrowedConnection implements AutoCloseable {
     }
 
     /** Runs the cleanup. If it fails, discards the connection and rethrows the failure. */
-    public static void cleanUp(Connection connection, Cleanup cleanup) throws SQLException {
+    public static void cleanUp(Connection connection, Sql.Action cleanup) throws SQLException {
         try {
             cleanup.run();
         } catch (SQLException | RuntimeException e) {
@@ -210,7 +204,7 @@ public final class BorrowedConnection implements AutoCloseable {
         }
     }
 
-    private static void cleanUpQuietly(Connection connection, Cleanup cleanup) {
+    private static void cleanUpQuietly(Connection connection, Sql.Action cleanup) {
         try {
             cleanUp(connection, cleanup);
         } catch (SQLException | RuntimeException e) {

@@ -27,8 +27,11 @@ public interface OpenBranch {
 
     /** What a dialect needs from the caller while a branch votes. */
     interface VoteContext {
-        /** Runs the statement that prepares the transaction, if the server may prepare it, and accounts for its slot. */
-        void prepare(Gid gid, Preparation preparation) throws SQLException;
+        /**
+         * Runs the statement that prepares the transaction, if the server may prepare it, and accounts for its slot. It
+         * must fail with a {@link NoSlotException} if the server has reached its limit of prepared transactions.
+         */
+        void prepare(Gid gid, Sql.Action preparation) throws SQLException;
 
         /** Records that a transaction that was prepared only as a trial has been rolled back. */
         void onTrialPrepareRolledBack(Gid gid);
@@ -38,13 +41,6 @@ public interface OpenBranch {
 
         /** Records that the transaction was ended behind the starter's back, and returns the exception to throw. */
         BranchRefusedException onEndedExternally();
-    }
-
-    /** Sends the statement that prepares a transaction. */
-    @FunctionalInterface
-    interface Preparation {
-        /** Fails with a {@link NoSlotException} if the server has reached its limit of prepared transactions. */
-        void run() throws SQLException;
     }
 
     /** Sends what must precede the first statement. */

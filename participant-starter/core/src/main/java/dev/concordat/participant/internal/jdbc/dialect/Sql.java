@@ -9,6 +9,12 @@ import org.springframework.jdbc.core.ResultSetExtractor;
 /** Runs one statement without parameters. Unlike {@code JdbcTemplate}, it throws the driver's exceptions unchanged. */
 public final class Sql {
 
+    /** Work on a connection that has no result. */
+    @FunctionalInterface
+    public interface Action {
+        void run() throws SQLException;
+    }
+
     private Sql() {}
 
     public static void execute(Connection connection, String sql) throws SQLException {

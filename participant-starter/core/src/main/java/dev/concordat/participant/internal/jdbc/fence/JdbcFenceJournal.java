@@ -21,8 +21,11 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcOperations;
 
-/** Stores the fence in the application's own database, using the connections of phase two. Thread-safe. */
-public final class JdbcFenceJournal implements FenceJournal {
+/**
+ * Accesses the fence rows that prove the outcomes of this participant's branches. A visible row never changes. Work
+ * rows are not written here, because they are part of the branch's own transaction. Thread-safe.
+ */
+public final class JdbcFenceJournal {
 
     private final JdbcOperations jdbc;
     private final DialectPart<FenceStore> fence;
@@ -37,7 +40,7 @@ public final class JdbcFenceJournal implements FenceJournal {
         this.lockTimeout = lockTimeout;
     }
 
-    @Override
+    /** Returns the kind of the visible row. Empty proves nothing: the branch may be in flight or prepared. */
     public Optional<FenceKind> find(BranchKey key) {
         return jdbc
                 .query(fence.get().table().selectKind(owner, key), (row, number) -> kind(row.getString("kind")))
@@ -45,7 +48,7 @@ public final class JdbcFenceJournal implements FenceJournal {
                 .findFirst();
     }
 
-    @Override
+    /** Like {@link #find}, for several branches in one query. Absence from the result proves nothing. */
     public Map<BranchKey, FenceKind> findAll(Collection<BranchKey> keys) {
         Map<BranchKey, FenceKind> found = new LinkedHashMap<>();
         if (keys.isEmpty()) {
@@ -72,7 +75,12 @@ public final class JdbcFenceJournal implements FenceJournal {
         return FenceKind.valueOf(text.toUpperCase(Locale.ROOT));
     }
 
-    @Override
+    /**
+     * Writes a tombstone, which makes late work of the branch fail. Durable on return.
+     *
+     * @return false if an in-flight or prepared transaction holds the key, or a row already exists; the caller must
+     *     then read the evidence again
+     */
     public boolean writeTombstone(BranchKey key) {
         return fence.get().insertTombstone(owner, key, lockTimeout);
     }

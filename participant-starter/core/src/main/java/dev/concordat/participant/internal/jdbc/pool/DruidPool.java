@@ -47,7 +47,7 @@ final class DruidPool implements ApplicationPool {
                 .in(pool.getDefaultCatalog(), null)
                 .executing(pool.getConnectionInitSqls())
                 .connector()
-                .connect();
+                .get();
     }
 
     @Override

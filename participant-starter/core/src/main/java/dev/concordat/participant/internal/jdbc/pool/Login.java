@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.pool;
 
+import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -17,13 +18,7 @@ import org.springframework.util.StringUtils;
  *
  * @param user null if the pool's settings name none
  */
-public record Login(@Nullable String user, Connector connector) {
-
-    /** Opens a connection. */
-    @FunctionalInterface
-    public interface Connector {
-        Connection connect() throws SQLException;
-    }
+public record Login(@Nullable String user, ConnectionSupplier connector) {
 
     /** Configures a new connection. */
     @FunctionalInterface
@@ -65,7 +60,7 @@ public record Login(@Nullable String user, Connector connector) {
     /** Returns a login that also applies the setup, and closes the connection if that fails. */
     Login then(Setup setup) {
         return new Login(user, () -> {
-            Connection connection = connector.connect();
+            Connection connection = connector.get();
             try {
                 setup.apply(connection);
                 return connection;
@@ -108,7 +103,6 @@ public record Login(@Nullable String user, Connector connector) {
                         connection.setReadOnly(false);
                     }
                 })
-                .connector
-                .connect();
+                .connector.get();
     }
 }

@@ -59,7 +59,7 @@ final class TomcatPool implements ApplicationPool {
                         ClassUtils.resolveClassName(pool.getDriverClassName(), null), Driver.class);
         return Login.of(driver, pool.getUrl(), pool.getDbProperties(), user, password)
                 .connector()
-                .connect();
+                .get();
     }
 
     @Override

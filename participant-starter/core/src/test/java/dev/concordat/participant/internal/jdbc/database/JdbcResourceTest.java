@@ -18,7 +18,7 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
-import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
@@ -49,7 +49,7 @@ class JdbcResourceTest {
     private static final String ROLLBACK = "rollback prepared '" + GID.format() + "'";
 
     private final ScriptedDatabase server = new ScriptedDatabase("app");
-    private final FenceJournal journal = mock();
+    private final JdbcFenceJournal journal = mock();
     private final DeferredCallbacks callbacks = mock();
     private final SlotAllocator slots = mock();
     private final HeldTransactions held = mock();
