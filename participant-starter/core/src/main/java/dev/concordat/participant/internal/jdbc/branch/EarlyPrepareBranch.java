@@ -50,17 +50,12 @@ public final class EarlyPrepareBranch extends LocalBranch {
     }
 
     @Override
-    public Connection connection() {
-        return connection;
-    }
-
-    @Override
     public void commit() throws SQLException {
         Optional<OnePhaseCommit> onePhase = OnePhaseCommit.of(scope()).filter(state -> state.isLastWork(scope()));
         onePhase.ifPresent(transaction()::allowOnePhase);
         transaction().notifyBeforePrepare(scope());
         boolean query = scope().branches().local().countsQueries()
-                && transaction().openBranch().isPreparedAfterOnlyReading(connection);
+                && openBranch().isPreparedAfterOnlyReading(connection);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
         if (onePhase.flatMap(OnePhaseCommit::result).isEmpty()) {
             recordVote(result);
@@ -114,7 +109,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
     public void rollBack() throws SQLException {
         transaction().describeSelfConflict().ifPresent(scope()::setFailureHint);
         try {
-            transaction().openBranch().rollBack(connection);
+            openBranch().rollBack(connection);
         } finally {
             onConnectionLost();
         }
@@ -126,12 +121,12 @@ public final class EarlyPrepareBranch extends LocalBranch {
      */
     @Override
     public void onCloseWhileOpen() throws SQLException {
-        switch (transaction().openBranch().uncommittedWork(connection)) {
+        switch (openBranch().uncommittedWork(connection)) {
             case WRITTEN -> rollBack();
             case UNKNOWN -> commit();
             case READ -> {
                 try {
-                    transaction().openBranch().rollBack(connection);
+                    openBranch().rollBack(connection);
                 } finally {
                     transaction().onEnd();
                     scope().branches().local().recordReadOnlyClose(id());

@@ -4,10 +4,10 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +42,9 @@ public abstract class LocalBranch {
         return transaction;
     }
 
-    /** Returns the connection that executes this transaction's statements. */
-    public abstract Connection connection();
+    public final OpenBranch openBranch() {
+        return transaction.openBranch();
+    }
 
     /**
      * Ends the local transaction by voting, or by keeping its work in the held transaction.
@@ -69,37 +70,22 @@ public abstract class LocalBranch {
         if (sql != null) {
             SpringBatchGuard.check(scope, sql);
         }
-        transaction.openBranch().inspectSql(sql);
+        openBranch().inspectSql(sql);
     }
 
     /** Called before a statement is sent. {@link #afterStatement} follows, whether or not the statement succeeds. */
     public void beforeStatement(Statement statement) throws SQLException {
-        transaction.openBranch().beforeStatement(statement);
+        openBranch().beforeStatement(statement);
     }
 
     /** Records that no statement is in flight. */
     public void afterStatement() {
-        transaction.openBranch().afterStatement();
+        openBranch().afterStatement();
     }
 
     /** Whether the database transaction was open and has since ended. */
     public boolean hasEnded() {
-        return transaction.openBranch().hasEnded();
-    }
-
-    /** Records that the driver's connection was unwrapped. */
-    public final void onUnwrap() {
-        transaction.openBranch().onUnwrap();
-    }
-
-    /** Records that the server reported written rows. */
-    public final void markWritten() {
-        transaction.openBranch().markWritten();
-    }
-
-    /** Returns the exception to throw for a failed statement. */
-    public final Exception translateFailure(SQLException e) {
-        return transaction.openBranch().translateFailure(e);
+        return openBranch().hasEnded();
     }
 
     /**

@@ -129,7 +129,7 @@ final class ConnectionTransaction {
             throw Refusals.unwrapInConversation(branch.key().transaction());
         }
         if (branch != null) {
-            branch.onUnwrap();
+            branch.openBranch().onUnwrap();
         }
     }
 
@@ -147,7 +147,7 @@ final class ConnectionTransaction {
         }
         LocalBranch opened = enlistment.newBranch(scope, connection(), guard.driver(), target);
         if (opened instanceof HeldWork work) {
-            target.switchTo(work.borrowed());
+            guard.switchTo(work.borrowed());
         }
         branch = opened;
         opened.inspectSql(sql);
@@ -160,7 +160,7 @@ final class ConnectionTransaction {
             return;
         }
         current.scope().branches().setRollbackOnly("vote-refused", "the driver switched its physical connection");
-        current.transaction().openBranch().rollBack(connection());
+        current.openBranch().rollBack(connection());
         throw Refusals.sessionSwitched(current.key().transaction());
     }
 

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,20 +102,13 @@ final class InterceptingStatement implements InvocationHandler {
             return !hasRows && delegate.getUpdateCount() > 0;
         }
         if (result instanceof int[] counts) {
-            for (int count : counts) {
-                if (count > 0 || count == Statement.SUCCESS_NO_INFO) {
-                    return true;
-                }
-            }
+            return Arrays.stream(counts).anyMatch(InterceptingStatement::isWrite);
         }
-        if (result instanceof long[] counts) {
-            for (long count : counts) {
-                if (count > 0 || count == Statement.SUCCESS_NO_INFO) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return result instanceof long[] counts && Arrays.stream(counts).anyMatch(InterceptingStatement::isWrite);
+    }
+
+    private static boolean isWrite(long batchCount) {
+        return batchCount > 0 || batchCount == Statement.SUCCESS_NO_INFO;
     }
 
     /** Wraps a result set only if it is updatable, since no other can write. */

@@ -82,7 +82,7 @@ final class StatementInterceptor {
         current.afterStatement();
         transaction.requireSameSession(current);
         if (written) {
-            current.markWritten();
+            current.openBranch().markWritten();
         }
         transaction.requireStillOpen(current, before);
     }
@@ -94,7 +94,7 @@ final class StatementInterceptor {
             transaction.snapshot().onStatementFailure(e);
             return unenlisted.onStatementFailure(e);
         }
-        Exception translated = current.translateFailure(e);
+        Exception translated = current.openBranch().translateFailure(e);
         current.afterStatement();
         try {
             transaction.requireStillOpen(current, before);

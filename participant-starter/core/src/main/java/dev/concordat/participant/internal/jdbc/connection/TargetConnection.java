@@ -30,16 +30,12 @@ final class TargetConnection implements ApplicationConnection {
         this.replacements = replacements;
     }
 
-    void switchTo(BorrowedConnection other) {
-        guard.switchTo(other);
-    }
-
     /** Switches to a connection that is fetched only for work outside the held transaction. */
     void switchToLazyConnection() throws SQLException {
         BorrowedConnection replacement = new BorrowedConnection(replacements.get());
         replacement.setAutoCommit(false);
         replacement.setReadOnly(readOnlyRequested);
-        switchTo(replacement);
+        guard.switchTo(replacement);
     }
 
     void setReadOnly(boolean on) throws SQLException {

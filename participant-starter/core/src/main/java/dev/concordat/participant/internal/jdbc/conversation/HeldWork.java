@@ -13,7 +13,6 @@ import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -89,11 +88,6 @@ public final class HeldWork extends LocalBranch {
             }
         }
         statements.clear();
-    }
-
-    @Override
-    public Connection connection() {
-        return borrowed().connection();
     }
 
     public BorrowedConnection borrowed() {
@@ -199,7 +193,7 @@ public final class HeldWork extends LocalBranch {
     private boolean hasOnlyRead() {
         held.lockConnection(this);
         try {
-            return transaction().openBranch().hasOnlyRead(connection());
+            return openBranch().hasOnlyRead(borrowed().connection());
         } finally {
             held.unlockConnection();
         }

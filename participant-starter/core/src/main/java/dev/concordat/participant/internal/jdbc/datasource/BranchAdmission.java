@@ -47,7 +47,7 @@ public final class BranchAdmission {
         for (DatabaseEntry entry : entries.get()) {
             ConnectionMetadata metadata = entry.database().metadata().orElse(null);
             // A database that has not been reached yet may have a free slot.
-            if (metadata == null || holds(entry, scope)) {
+            if (metadata == null || entry.held().holds(scope.transaction())) {
                 return null;
             }
             identities.add(metadata.database());
@@ -55,10 +55,6 @@ public final class BranchAdmission {
         return identities.isEmpty()
                 ? null
                 : slots.refusal(identities, scope.branches().priorBranchCount());
-    }
-
-    private static boolean holds(DatabaseEntry entry, BranchScope scope) {
-        return entry.database().resource().held().holds(scope.transaction());
     }
 
     /** Returns whether a new transaction could begin a branch in this database now. */

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import java.time.Duration;
 import org.springframework.context.SmartLifecycle;
 
@@ -21,22 +20,18 @@ public final class ConversationDrain implements SmartLifecycle {
     @Override
     public void start() {
         running = true;
-        dataSources.entries().forEach(entry -> held(entry).resume());
+        dataSources.entries().forEach(entry -> entry.held().resume());
     }
 
     @Override
     public void stop() {
         running = false;
-        dataSources.entries().parallelStream().forEach(entry -> held(entry).drain(timeout));
+        dataSources.entries().parallelStream().forEach(entry -> entry.held().drain(timeout));
         afterDrain.run();
     }
 
     @Override
     public boolean isRunning() {
         return running;
-    }
-
-    private static HeldTransactions held(DatabaseEntry entry) {
-        return entry.database().resource().held();
     }
 }

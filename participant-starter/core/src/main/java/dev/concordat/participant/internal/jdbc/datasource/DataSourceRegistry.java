@@ -322,7 +322,7 @@ public final class DataSourceRegistry implements DisposableBean {
     public synchronized void destroy() {
         entries.readers().forEach(entry -> entry.connections().close());
         entries.all().forEach(entry -> {
-            entry.database().resource().held().close();
+            entry.held().close();
             entry.connections().close();
         });
     }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 
@@ -8,5 +9,9 @@ public record DatabaseEntry(PhaseTwoPool connections, ParticipatingDatabase data
 
     public String source() {
         return database.source();
+    }
+
+    HeldTransactions held() {
+        return database.resource().held();
     }
 }

@@ -57,8 +57,7 @@ public final class JdbcHolderLocator implements HolderLocator {
 
     @Override
     public boolean isHeldLocally(TransactionId transaction) {
-        return entries().stream()
-                .anyMatch(entry -> entry.database().resource().held().holds(transaction));
+        return entries().stream().anyMatch(entry -> entry.held().holds(transaction));
     }
 
     @Override
