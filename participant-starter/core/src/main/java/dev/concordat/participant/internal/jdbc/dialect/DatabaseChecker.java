@@ -60,7 +60,7 @@ public final class DatabaseChecker {
             if (!findings.isEmpty()) {
                 throw new UnfitDatabaseException(findings);
             }
-            checks.get().checkOnce(source, owner);
+            checks.get().checkOnce(source);
         } catch (DataAccessException e) {
             LOG.warn("Could not check the database at startup. Branches will fail until it is reachable", e);
         }

@@ -23,5 +23,5 @@ public interface DatabaseChecks {
     }
 
     /** Runs the checks that are made once, after the migrations, and logs what is risky but allowed. */
-    void checkOnce(String source, Gid.Owner owner);
+    void checkOnce(String source);
 }

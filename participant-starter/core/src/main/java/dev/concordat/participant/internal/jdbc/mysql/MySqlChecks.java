@@ -119,7 +119,7 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
-    public void checkOnce(String source, Gid.Owner owner) {
+    public void checkOnce(String source) {
         variables(database.jdbc())
                 .risks()
                 .forEach(risk -> LOG.warn(

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.springframework.core.io.ClassPathResource;
 
 /** Creates the fence table and the database's id. Each statement is idempotent, so instances need no lock. */
@@ -24,7 +25,7 @@ final class MySqlFenceSchema {
 
     /** Returns whether anything was missing. */
     static boolean ensure(Connection connection) throws SQLException {
-        if (isListed(connection) && isPresent(connection)) {
+        if (readId(connection, PRESENT).isPresent()) {
             return false;
         }
         try {
@@ -45,24 +46,28 @@ final class MySqlFenceSchema {
         }
     }
 
+    /** Runs a query for the database's id; empty if a table is missing or may not be read. */
+    static Optional<String> readId(Connection connection, String query) throws SQLException {
+        if (!isListed(connection)) {
+            return Optional.empty();
+        }
+        try {
+            return Sql.query(connection, query, row -> row.next() ? Optional.of(row.getString(1)) : Optional.empty());
+        } catch (SQLException e) {
+            if (MySqlErrors.isTableUnavailable(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /** Avoids a failing query before the first start, which the MariaDB driver would log as a warning. */
-    static boolean isListed(Connection connection) throws SQLException {
+    private static boolean isListed(Connection connection) throws SQLException {
         return Sql.query(
                 connection,
                 "select 1 from information_schema.tables where table_schema = database() and table_name = '"
                         + MySqlDatabase.IDENTITY + "'",
                 ResultSet::next);
-    }
-
-    private static boolean isPresent(Connection connection) throws SQLException {
-        try {
-            return Sql.query(connection, PRESENT, ResultSet::next);
-        } catch (SQLException e) {
-            if (MySqlErrors.isTableUnavailable(e)) {
-                return false;
-            }
-            throw e;
-        }
     }
 
     private static MissingFenceException missing(Connection connection, SQLException cause) throws SQLException {

@@ -99,7 +99,7 @@ final class MySqlMetadata {
     /** {@code opensTransaction} is true if the query opens a transaction, which would prevent XA START. */
     private static CachedDatabase identify(Connection connection, Login login, boolean opensTransaction)
             throws SQLException {
-        String id = (MySqlFenceSchema.isListed(connection) ? storedId(connection) : Optional.<String>empty())
+        String id = MySqlFenceSchema.readId(connection, "select id from " + MySqlDatabase.IDENTITY)
                 .orElse("started " + Long.toHexString(login.server()));
         if (opensTransaction) {
             MySqlDatabase.execute(connection, "rollback");
@@ -108,19 +108,5 @@ final class MySqlMetadata {
         schema.update(login.schema().getBytes(StandardCharsets.UTF_8));
         return new CachedDatabase(
                 new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
-    }
-
-    private static Optional<String> storedId(Connection connection) throws SQLException {
-        try {
-            return Sql.query(
-                    connection,
-                    "select id from " + MySqlDatabase.IDENTITY,
-                    row -> row.next() ? Optional.of(row.getString(1)) : Optional.empty());
-        } catch (SQLException e) {
-            if (MySqlErrors.isTableUnavailable(e)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 }

@@ -103,7 +103,7 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public void checkOnce(String source, Gid.Owner owner) {
+    public void checkOnce(String source) {
         ReplicationCheck.run(source, dataSource);
     }
 
