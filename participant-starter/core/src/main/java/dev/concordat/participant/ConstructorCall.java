@@ -34,7 +34,7 @@ record ConstructorCall(
         boolean sameName = original.name() == name;
         boolean samePropagation = original.propagation() == propagation;
         return rules > 0 && taken(original, locks) > 0
-                ? sameName || samePropagation || rules == 2
+                ? sameName || rules == 2
                 : sameName && samePropagation && (name != null || rules == 2);
     }
 
@@ -49,8 +49,9 @@ record ConstructorCall(
     }
 
     private boolean resembles(GlobalTransactionOptions owner) {
-        return Objects.equals(owner.name(), name)
-                && (owner.propagation() == propagation || taken(owner, rollbackFor, noRollbackFor) == 2);
+        long rules = taken(owner, rollbackFor, noRollbackFor);
+        boolean mayBeSameOperation = Objects.equals(owner.name(), name) || (rules > 0 && taken(owner, locks) > 0);
+        return mayBeSameOperation && (owner.propagation() == propagation || rules == 2);
     }
 
     private static long taken(GlobalTransactionOptions original, @Nullable List<?>... lists) {

@@ -1,10 +1,11 @@
 package dev.concordat.participant;
 
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,37 +16,44 @@ final class ExposedNames {
 
     private record Origin(List<String> options, Propagation propagation) {}
 
-    /** One instance of each name for each combination of options, for as long as it is referenced. */
-    private static final Map<Origin, Map<String, WeakReference<String>>> INSTANCES = new HashMap<>();
+    private static final Map<Reference<?>, Origin> ORIGINS = new ConcurrentHashMap<>();
+    private static final ReferenceQueue<String> COLLECTED = new ReferenceQueue<>();
 
     private ExposedNames() {}
 
-    /** Returns an equal string, for which {@link #droppedBy} returns these options. */
-    static synchronized String expose(String name, List<String> options, Propagation propagation) {
-        Origin origin = new Origin(options, propagation);
-        String instance = find(name, origin);
-        if (instance == null) {
-            instance = new String(name);
-            instances(origin).put(instance, new WeakReference<>(instance));
+    /** Returns the name, and remembers its options for as long as it is referenced. */
+    static String expose(String name, List<String> options, Propagation propagation) {
+        for (Reference<?> stale = COLLECTED.poll(); stale != null; stale = COLLECTED.poll()) {
+            ORIGINS.remove(stale);
         }
-        return instance;
+        ORIGINS.putIfAbsent(new Identity(name), new Origin(options, propagation));
+        return name;
     }
 
-    @SuppressWarnings("ReferenceEquality")
-    static synchronized DroppedOptions droppedBy(@Nullable String name, Propagation propagation) {
-        return INSTANCES.keySet().stream()
-                .filter(origin -> name != null && find(name, origin) == name)
-                .findAny()
-                .map(origin -> new DroppedOptions(origin.options(), origin.propagation() == propagation))
-                .orElse(DroppedOptions.NONE);
+    static DroppedOptions droppedBy(@Nullable String name, Propagation propagation) {
+        Origin origin = name == null ? null : ORIGINS.get(new Identity(name));
+        return origin == null
+                ? DroppedOptions.NONE
+                : new DroppedOptions(origin.options(), origin.propagation() == propagation);
     }
 
-    private static @Nullable String find(String name, Origin origin) {
-        WeakReference<String> known = instances(origin).get(name);
-        return known == null ? null : known.get();
-    }
+    private static final class Identity extends WeakReference<String> {
 
-    private static Map<String, WeakReference<String>> instances(Origin origin) {
-        return INSTANCES.computeIfAbsent(origin, added -> new WeakHashMap<>());
+        private final int hash;
+
+        Identity(String name) {
+            super(name, COLLECTED);
+            hash = System.identityHashCode(name);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Identity identity && hash == identity.hash && refersTo(identity.get());
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
     }
 }

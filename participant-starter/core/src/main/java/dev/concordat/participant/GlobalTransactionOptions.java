@@ -96,7 +96,7 @@ public record GlobalTransactionOptions(
                 lockWait = original.lockWait;
             }
         }
-        // The given instance may identify other options.
+        // The instance identifies these options, so it must not be shared.
         name = name == null ? null : new String(name);
         locks = List.copyOf(locks);
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {

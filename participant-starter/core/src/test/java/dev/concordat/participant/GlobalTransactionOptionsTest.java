@@ -93,7 +93,8 @@ class GlobalTransactionOptionsTest {
                 .withAwaitCompletion(Duration.ZERO);
 
         assertThat(copy(original, null, original.rollbackFor())).isEqualTo(original);
-        assertThat(copy(original, "renamed", List.of())).isEqualTo(original.withName("renamed"));
+        assertThat(copy(original, null, List.of())).isEqualTo(original);
+        assertThat(copy(original, "renamed", original.rollbackFor())).isEqualTo(original.withName("renamed"));
         assertThat(original.locks()).isEqualTo(List.of());
         assertThat(original.toString()).contains("saga=true").doesNotContain("secret");
     }

@@ -91,6 +91,26 @@ class PartialCopyTest {
                 .isEqualTo("ran");
     }
 
+    @Test
+    void neverTakesTheKeyOfAnotherRequestOrOperation() {
+        GlobalTransactionOptions first = keyed.withPropagation(Propagation.SUPPORTS);
+        GlobalTransactionOptions mixed =
+                options(first.withIdempotencyKey("second").name(), first.rollbackFor());
+        GlobalTransactionOptions refund = new GlobalTransactionOptions(
+                "refund",
+                null,
+                first.propagation(),
+                first.rollbackFor(),
+                List.of(),
+                false,
+                first.prepare(),
+                first.locks(),
+                null);
+
+        assertThatThrownBy(() -> execute(mixed, false)).hasMessageContaining("[idempotencyKey]");
+        assertThatThrownBy(() -> execute(refund, false)).hasMessageContaining("[idempotencyKey]");
+    }
+
     private static GlobalTransactionOptions options(@Nullable String name, List<Class<? extends Throwable>> rules) {
         return new GlobalTransactionOptions(name, null, Propagation.SUPPORTS, rules, List.of(), false);
     }
