@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.deadline;
 
+import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.Proposer;
 import java.time.InstantSource;
@@ -18,7 +19,7 @@ class DeadlineConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    Ticker deadlineTicker(DeadlineWatch watch, DeadlineSettings settings) {
-        return new Ticker(watch::check, settings.interval());
+    Loop deadlineTicker(DeadlineWatch watch, DeadlineSettings settings) {
+        return Loop.every(settings.interval(), "deadline", watch::check);
     }
 }

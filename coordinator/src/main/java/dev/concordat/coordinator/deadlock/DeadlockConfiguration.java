@@ -65,9 +65,6 @@ class DeadlockConfiguration {
 
     @Bean(destroyMethod = "close")
     Loop deadlockSearch(DeadlockDetector detector) {
-        return Loop.start(Thread.ofPlatform().daemon().name("deadlocks"), () -> {
-            Thread.sleep(INTERVAL);
-            detector.detect();
-        });
+        return Loop.every(INTERVAL, "deadlocks", detector::detect);
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.history;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.coordinator.loop.Loop;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -89,9 +90,8 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    HistoryWriterLoop historyLoop(
-            HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
-        return new HistoryWriterLoop(historyWriter, availability, historyQueue);
+    Loop historyLoop(HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
+        return HistoryWriterLoop.start(historyWriter, availability, historyQueue);
     }
 
     @Bean(destroyMethod = "close")
@@ -100,7 +100,7 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    HistoryPurgeLoop historyPurgeLoop(
+    Loop historyPurgeLoop(
             HikariDataSource historyPurging,
             HistoryWriter historyWriter,
             HistorySettings settings,
@@ -115,7 +115,7 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
                         .toSeconds())
                 .description("The value of concordat.history.keep")
                 .register(registry);
-        return new HistoryPurgeLoop(purge, historyWriter::isActive);
+        return HistoryPurgeLoop.start(purge, historyWriter::isActive);
     }
 
     @Bean

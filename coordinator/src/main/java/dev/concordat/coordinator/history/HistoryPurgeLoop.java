@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
 /** Purges the history on a dedicated thread while this node writes it. */
-final class HistoryPurgeLoop implements AutoCloseable {
+final class HistoryPurgeLoop {
 
     private static final Logger log = LoggerFactory.getLogger(HistoryPurgeLoop.class);
 
@@ -17,19 +17,15 @@ final class HistoryPurgeLoop implements AutoCloseable {
 
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
 
-    private final HistoryPurge purge;
-    private final BooleanSupplier isWriting;
-    private final Loop loop;
+    private HistoryPurgeLoop() {}
 
-    HistoryPurgeLoop(HistoryPurge purge, BooleanSupplier isWriting) {
-        this.purge = purge;
-        this.isWriting = isWriting;
-        this.loop = Loop.start(
+    static Loop start(HistoryPurge purge, BooleanSupplier isWriting) {
+        return Loop.start(
                 Thread.ofPlatform().daemon().name("history-purge"),
-                () -> Thread.sleep(step() ? STEP_PAUSE : IDLE_PAUSE));
+                () -> Thread.sleep(step(purge, isWriting) ? STEP_PAUSE : IDLE_PAUSE));
     }
 
-    private boolean step() {
+    private static boolean step(HistoryPurge purge, BooleanSupplier isWriting) {
         if (!isWriting.getAsBoolean()) {
             purge.reset();
             return false;
@@ -42,10 +38,5 @@ final class HistoryPurgeLoop implements AutoCloseable {
                     .log("Could not purge the history; the purge will be retried");
             return false;
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

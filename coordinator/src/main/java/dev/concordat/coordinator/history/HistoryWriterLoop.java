@@ -4,30 +4,22 @@ import dev.concordat.coordinator.loop.Loop;
 import java.time.Duration;
 
 /** Writes the history on a dedicated thread for as long as the node runs. */
-final class HistoryWriterLoop implements AutoCloseable {
+final class HistoryWriterLoop {
 
     /** A pause that batches transactions which complete in quick succession. */
     private static final Duration LINGER = Duration.ofMillis(200);
 
-    private final HistoryWriter historyWriter;
-    private final HistoryAvailability availability;
-    private final HistoryQueue historyQueue;
-    private final Loop loop;
+    private HistoryWriterLoop() {}
 
-    HistoryWriterLoop(HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
-        this.historyWriter = historyWriter;
-        this.availability = availability;
-        this.historyQueue = historyQueue;
-        this.loop = Loop.start(Thread.ofPlatform().daemon().name("history"), this::runOnce);
+    static Loop start(HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
+        return Loop.start(Thread.ofPlatform().daemon().name("history"), () -> {
+            Duration delay = writeNext(historyWriter, availability);
+            historyQueue.saveActions();
+            Thread.sleep(delay);
+        });
     }
 
-    private void runOnce() throws InterruptedException {
-        Duration delay = writeNext();
-        historyQueue.saveActions();
-        Thread.sleep(delay);
-    }
-
-    private Duration writeNext() {
+    private static Duration writeNext(HistoryWriter historyWriter, HistoryAvailability availability) {
         try {
             boolean more = historyWriter.step();
             availability.recordSuccess();
@@ -35,10 +27,5 @@ final class HistoryWriterLoop implements AutoCloseable {
         } catch (RuntimeException failure) {
             return availability.recordFailure(failure);
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -48,6 +48,14 @@ public final class Loop implements AutoCloseable {
         return loop;
     }
 
+    /** Starts a loop on a daemon thread that sleeps for the interval before each step. */
+    public static Loop every(Duration interval, String threadName, Step step) {
+        return start(Thread.ofPlatform().daemon().name(threadName), () -> {
+            Thread.sleep(interval);
+            step.run();
+        });
+    }
+
     private void run() {
         while (!closed) {
             try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import dev.concordat.coordinator.transaction.Command;
@@ -83,13 +84,11 @@ class DeadlineWatchTest {
     @Test
     void tickerSurvivesAnErrorInItsAction() {
         AtomicInteger checks = new AtomicInteger();
-        try (Ticker ticker = new Ticker(
-                () -> {
-                    if (checks.incrementAndGet() == 1) {
-                        throw new NoClassDefFoundError("a test's");
-                    }
-                },
-                Duration.ofMillis(1))) {
+        try (Loop ticker = Loop.every(Duration.ofMillis(1), "deadline", () -> {
+            if (checks.incrementAndGet() == 1) {
+                throw new NoClassDefFoundError("a test's");
+            }
+        })) {
             await().atMost(Duration.ofSeconds(20)).until(() -> checks.get() > 2);
 
             assertThat(ticker).isNotNull();
