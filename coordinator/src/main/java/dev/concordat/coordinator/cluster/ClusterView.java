@@ -4,7 +4,6 @@ import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,9 +67,7 @@ record ClusterView(
         return switch (member.role()) {
             case LISTENER -> "standby";
             case LEADER, FOLLOWER, CANDIDATE, JOINING, REMOVED, DOWN ->
-                (member.node().equals(leader) ? LogStatus.RaftRole.LEADER : LogStatus.RaftRole.FOLLOWER)
-                        .name()
-                        .toLowerCase(Locale.ROOT);
+                member.node().equals(leader) ? "leader" : "follower";
         };
     }
 }

@@ -213,8 +213,7 @@ final class DeliveryPlan {
         }
         TargetQueue queue = queues.get(deliveryCall.target());
         if (queue != null) {
-            boolean reached = result instanceof CallResult.Responded || result instanceof CallResult.Unusable;
-            if (reached) {
+            if (result.unreachableReason() == null) {
                 queue.instanceSelector.recordSuccess(deliveryCall.address());
                 queue.onReachable(now);
             } else if (called) {
@@ -269,12 +268,8 @@ final class DeliveryPlan {
      * no progress. Another instance writes the tombstone that makes a late PREPARE fail, and the held branch times out.
      */
     private void moveToAnyInstance(PendingDelivery pendingDelivery, long now) {
-        TargetQueue previous = pendingDelivery.queue;
-        previous.remove(pendingDelivery);
-        if (previous.isEmpty()) {
-            drop(previous);
-        }
-        pendingDelivery.queue = queueFor(previous.callTarget.anyInstance());
+        dequeue(pendingDelivery);
+        pendingDelivery.queue = queueFor(pendingDelivery.queue.callTarget.anyInstance());
         pendingDelivery.stage = PendingDelivery.Stage.WAITING;
         pendingDelivery.unreachable = false;
         pendingDelivery.dueAt = now;
@@ -375,6 +370,10 @@ final class DeliveryPlan {
 
     private void remove(PendingDelivery pendingDelivery) {
         branches.remove(pendingDelivery.key);
+        dequeue(pendingDelivery);
+    }
+
+    private void dequeue(PendingDelivery pendingDelivery) {
         pendingDelivery.queue.remove(pendingDelivery);
         if (pendingDelivery.queue.isEmpty()) {
             drop(pendingDelivery.queue);

@@ -1,21 +1,16 @@
 package dev.concordat.coordinator.dispatch;
 
 import dev.concordat.protocol.Decision;
+import java.util.Locale;
 
 /** The kind of order sent to a participant, with its path below the base address (contract.md 3). */
 public enum Verb {
-    PREPARE("prepare"),
-    COMMIT("commit"),
-    ABORT("abort");
-
-    private final String path;
-
-    Verb(String path) {
-        this.path = path;
-    }
+    PREPARE,
+    COMMIT,
+    ABORT;
 
     public String path() {
-        return path;
+        return name().toLowerCase(Locale.ROOT);
     }
 
     static Verb of(Decision decision) {

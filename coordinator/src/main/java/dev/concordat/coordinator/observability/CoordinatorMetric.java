@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,21 +124,15 @@ public enum CoordinatorMetric implements MeterDocumentation {
     /** The tags of the meters. */
     public enum Tag implements KeyName {
         /** {@code commit} or {@code abort}. */
-        DECISION("decision"),
+        DECISION,
         /** The abort reason, or {@code none}. */
-        REASON("reason"),
+        REASON,
         /** {@code applied} or {@code failed}. */
-        RESULT("result");
-
-        private final String key;
-
-        Tag(String key) {
-            this.key = key;
-        }
+        RESULT;
 
         @Override
         public String asString() {
-            return key;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

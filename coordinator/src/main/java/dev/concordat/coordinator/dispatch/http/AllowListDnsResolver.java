@@ -6,7 +6,6 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.hc.client5.http.DnsResolver;
-import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +16,6 @@ final class AllowListDnsResolver implements DnsResolver {
 
     private final AllowedUrls allowed;
     private final DnsResolver delegate;
-
-    AllowListDnsResolver(AllowedUrls allowed) {
-        this(allowed, SystemDefaultDnsResolver.INSTANCE);
-    }
 
     AllowListDnsResolver(AllowedUrls allowed, DnsResolver delegate) {
         this.allowed = allowed;

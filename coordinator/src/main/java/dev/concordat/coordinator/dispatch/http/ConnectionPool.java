@@ -8,12 +8,15 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.apache.hc.core5.http.io.HttpClientResponseHandler;
 import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
@@ -34,7 +37,7 @@ final class ConnectionPool implements AutoCloseable {
 
     ConnectionPool(String name, GatewaySettings settings, AllowedUrls allowed) {
         var connections = PoolingHttpClientConnectionManagerBuilder.create()
-                .setDnsResolver(new AllowListDnsResolver(allowed))
+                .setDnsResolver(new AllowListDnsResolver(allowed, SystemDefaultDnsResolver.INSTANCE))
                 .setTlsSocketStrategy(tls(settings))
                 .setPoolConcurrencyPolicy(PoolConcurrencyPolicy.STRICT)
                 .setMaxConnTotal(settings.maxConnections())
@@ -70,12 +73,16 @@ final class ConnectionPool implements AutoCloseable {
                         new DefaultClientTlsStrategy(source.get()).upgrade(socket, host, port, attachment, context);
     }
 
-    CloseableHttpClient client() {
-        return client;
-    }
-
-    ScheduledFuture<?> schedule(Runnable action, Duration delay) {
-        return timeoutScheduler.schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
+    /** Executes the request, and cancels it if it has not completed within the timeout. */
+    <T> T execute(HttpUriRequestBase request, Duration timeout, HttpClientResponseHandler<T> reader)
+            throws IOException {
+        ScheduledFuture<?> timeoutTask =
+                timeoutScheduler.schedule(request::cancel, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            return client.execute(request, reader);
+        } finally {
+            timeoutTask.cancel(false);
+        }
     }
 
     @Override

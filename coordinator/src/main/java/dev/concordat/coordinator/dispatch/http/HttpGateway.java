@@ -19,7 +19,6 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -68,9 +67,8 @@ final class HttpGateway implements Gateway {
             return new CallResult.NotReached("its address may not be called: " + refusal);
         }
         HttpPost request = request(participantCall);
-        ScheduledFuture<?> timeoutTask = pool.schedule(request::cancel, timeout.plus(settings.connectTimeout()));
         try {
-            return pool.client().execute(request, this::read);
+            return pool.execute(request, timeout.plus(settings.connectTimeout()), this::read);
         } catch (ConnectionRequestTimeoutException busy) {
             return new CallResult.NotCalled("this node has no connection to spare");
         } catch (OversizeException oversize) {
@@ -91,8 +89,6 @@ final class HttpGateway implements Gateway {
                     request.isCancelled()
                             ? "no complete answer within " + timeout
                             : "the connection broke: " + e.getMessage() + tlsHint(baseUrl, e));
-        } finally {
-            timeoutTask.cancel(false);
         }
     }
 

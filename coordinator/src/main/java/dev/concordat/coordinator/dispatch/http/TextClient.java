@@ -9,7 +9,6 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ScheduledFuture;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
@@ -79,10 +78,8 @@ public final class TextClient implements AutoCloseable {
     }
 
     private Result execute(HttpUriRequestBase request) {
-        ScheduledFuture<?> timeout =
-                pool.schedule(request::cancel, settings.responseTimeout().plus(settings.connectTimeout()));
         try {
-            return pool.client().execute(request, this::read);
+            return pool.execute(request, settings.responseTimeout().plus(settings.connectTimeout()), this::read);
         } catch (ConnectionRequestTimeoutException
                 | UnknownHostException
                 | ConnectTimeoutException
@@ -92,8 +89,6 @@ public final class TextClient implements AutoCloseable {
             return new Failure("no connection: " + e.getMessage(), false);
         } catch (IOException | CancellationException e) {
             return new Failure("no response: " + e.getMessage(), true);
-        } finally {
-            timeout.cancel(false);
         }
     }
 
