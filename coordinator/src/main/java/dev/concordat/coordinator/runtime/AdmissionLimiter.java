@@ -84,14 +84,9 @@ public final class AdmissionLimiter {
         }
     }
 
-    /** Tries to admit a request, waiting briefly. If this returns true, {@link #release()} must follow. */
-    public boolean tryAcquire() {
-        return tryAcquire(1);
-    }
-
     /**
-     * Tries to admit a request that counts as {@code count} requests, at most {@link #MAX_PERMITS_PER_REQUEST}. If this returns
-     * true, {@link #release(int)} must follow.
+     * Tries to admit a request that counts as {@code count} requests, at most {@link #MAX_PERMITS_PER_REQUEST}, waiting
+     * briefly. If this returns true, {@link #release} must follow.
      */
     public boolean tryAcquire(int count) {
         int requestsAhead = queued.getAndIncrement();
@@ -115,10 +110,6 @@ public final class AdmissionLimiter {
             queuedPermits.addAndGet(-count);
             queued.decrementAndGet();
         }
-    }
-
-    public void release() {
-        release(1);
     }
 
     public void release(int count) {

@@ -133,10 +133,9 @@ public final class DelayedDeliveries {
 
     /** Removes and returns all held deliveries once the oldest is due. */
     public synchronized List<Effect> takeDue(long now) {
-        return now < dueAt ? List.of() : drain();
-    }
-
-    private List<Effect> drain() {
+        if (now < dueAt) {
+            return List.of();
+        }
         List<Effect> due = new ArrayList<>();
         held.values().forEach(due::addAll);
         clear();

@@ -94,8 +94,7 @@ final class InquiryPlan {
      * contain another participant's branch of that id, so the next inquiry gets the outcome from the state.
      */
     private static Outcome outcomeOf(BranchInquiry inquiry, Optional<Reply> reply) {
-        boolean hasOutcome = reply.isPresent() && reply.get() instanceof Reply.InquiryOutcome;
-        Outcome outcome = hasOutcome ? ((Reply.InquiryOutcome) reply.get()).outcome() : Outcome.PENDING;
+        Outcome outcome = reply.orElse(null) instanceof Reply.InquiryOutcome found ? found.outcome() : Outcome.PENDING;
         return outcome == Outcome.COMMIT && inquiry.participant() != null ? Outcome.PENDING : outcome;
     }
 }

@@ -23,10 +23,8 @@ final class LevelWait {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (ClusterNodes nodes = currentNodes.get(); nodes.level() < level; nodes = currentNodes.get()) {
             if (System.nanoTime() - deadline > 0
-                    || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)) {
-                return false;
-            }
-            if (!Sleep.unlessInterrupted(POLL_INTERVAL)) {
+                    || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)
+                    || !Sleep.unlessInterrupted(POLL_INTERVAL)) {
                 return false;
             }
         }

@@ -236,7 +236,7 @@ class CommitsTest {
     void overloadedNodeRejectsAllCommitsBeforeDecidingAny() {
         TransactionId id = node.newId();
         int taken = 0;
-        while (node.admissionLimiter().tryAcquire()) {
+        while (node.admissionLimiter().tryAcquire(1)) {
             taken++;
         }
         try {

@@ -54,7 +54,7 @@ class OverloadTest {
                     .isEqualTo(200);
 
             for (int i = 0; i < entered; i++) {
-                node.admissionLimiter().release();
+                node.admissionLimiter().release(1);
             }
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(201);
             assertThat(connection.opened()).as("connections").isEqualTo(1);
@@ -155,7 +155,7 @@ class OverloadTest {
 
     private static int fill(AdmissionLimiter limiter) {
         int entered = 0;
-        while (limiter.tryAcquire()) {
+        while (limiter.tryAcquire(1)) {
             entered++;
         }
         return entered;

@@ -19,7 +19,7 @@ class AdmissionLimiterTest {
 
     private int enterAll() {
         int entered = 0;
-        while (limiter.tryAcquire()) {
+        while (limiter.tryAcquire(1)) {
             entered++;
         }
         return entered;
@@ -29,18 +29,18 @@ class AdmissionLimiterTest {
     void admitsCallsUpToTheLimit() {
         assertThat(enterAll()).isEqualTo(AdmissionLimiter.MAX_PERMITS);
 
-        limiter.release();
+        limiter.release(1);
         assertThat(enterAll()).isEqualTo(1);
     }
 
     @Test
     void reportsWhetherAtMostOneCallIsActive() {
         assertThat(limiter.hasAtMostOneRequest()).isTrue();
-        limiter.tryAcquire();
+        limiter.tryAcquire(1);
         assertThat(limiter.hasAtMostOneRequest()).isTrue();
-        limiter.tryAcquire();
+        limiter.tryAcquire(1);
         assertThat(limiter.hasAtMostOneRequest()).isFalse();
-        limiter.release();
+        limiter.release(1);
         assertThat(limiter.hasAtMostOneRequest()).isTrue();
     }
 
@@ -52,9 +52,9 @@ class AdmissionLimiterTest {
         int entered = limiter.runWithExtraPermit(() -> limiter.runWithoutPermits(this::enterAll));
 
         assertThat(entered).isZero();
-        assertThat(limiter.tryAcquire()).isFalse();
-        limiter.release();
-        assertThat(limiter.tryAcquire()).isTrue();
+        assertThat(limiter.tryAcquire(1)).isFalse();
+        limiter.release(1);
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 
     @Test
@@ -62,11 +62,11 @@ class AdmissionLimiterTest {
         enterAll();
 
         assertThat(limiter.runWithoutPermits(this::enterAll)).isEqualTo(1);
-        assertThat(limiter.tryAcquire()).as("the one that waited works again").isFalse();
-        limiter.release();
-        assertThat(limiter.tryAcquire()).isFalse();
-        limiter.release();
-        assertThat(limiter.tryAcquire()).isTrue();
+        assertThat(limiter.tryAcquire(1)).as("the one that waited works again").isFalse();
+        limiter.release(1);
+        assertThat(limiter.tryAcquire(1)).isFalse();
+        limiter.release(1);
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 
     /** A group waits, and so does each commit within it. */
@@ -90,12 +90,12 @@ class AdmissionLimiterTest {
     void queuesAShortBurst() {
         AdmissionLimiter withLongTimeout = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
         for (int i = 0; i < AdmissionLimiter.MAX_PERMITS; i++) {
-            assertThat(withLongTimeout.tryAcquire()).isTrue();
+            assertThat(withLongTimeout.tryAcquire(1)).isTrue();
         }
-        CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(withLongTimeout::tryAcquire);
+        CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(() -> withLongTimeout.tryAcquire(1));
         assertThat(next).isNotDone();
 
-        withLongTimeout.release();
+        withLongTimeout.release(1);
 
         assertThat(next.orTimeout(1, TimeUnit.MINUTES).join()).isTrue();
     }
@@ -105,10 +105,10 @@ class AdmissionLimiterTest {
     void rejectsImmediatelyWhenTheQueueIsFull() {
         AdmissionLimiter withLongTimeout = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
         for (int i = 0; i < AdmissionLimiter.MAX_PERMITS; i++) {
-            assertThat(withLongTimeout.tryAcquire()).isTrue();
+            assertThat(withLongTimeout.tryAcquire(1)).isTrue();
         }
         List<CompletableFuture<Boolean>> waiters = IntStream.range(0, AdmissionLimiter.MAX_QUEUED + 20)
-                .mapToObj(i -> CompletableFuture.supplyAsync(withLongTimeout::tryAcquire, Thread::startVirtualThread))
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> withLongTimeout.tryAcquire(1), Thread::startVirtualThread))
                 .toList();
         Awaitility.await()
                 .until(() -> waiters.stream().filter(CompletableFuture::isDone).count() == 20);
@@ -164,13 +164,13 @@ class AdmissionLimiterTest {
 
     /** Nests calls: each admitted call waits, and the next one arrives meanwhile. */
     private int waitingInEachOther(int before) {
-        if (!limiter.tryAcquire()) {
+        if (!limiter.tryAcquire(1)) {
             return before;
         }
         try {
             return limiter.runWithoutPermits(() -> waitingInEachOther(before + 1));
         } finally {
-            limiter.release();
+            limiter.release(1);
         }
     }
 }
