@@ -21,7 +21,6 @@ final class ClusterChecks {
     private static final Duration RESTORE_NOTICE_PERIOD = Duration.ofDays(7);
     private static final long LOW_DISK_BYTES = 1L << 30;
     private static final long MEGABYTE = 1L << 20;
-    private static final String READY = "ready";
 
     private ClusterChecks() {}
 
@@ -52,7 +51,7 @@ final class ClusterChecks {
         }
         List<ClusterFinding> findings = new ArrayList<>();
         if (!node.isReady() && node.condition() != null) {
-            findings.add(conditionFinding(node));
+            findings.add(conditionFinding(node, node.condition()));
         }
         Instant contact = node.lastContactAt();
         if (contact != null
@@ -67,9 +66,9 @@ final class ClusterChecks {
         return findings;
     }
 
-    private static ClusterFinding conditionFinding(NodeReading node) {
-        String text = "It is not ready (" + node.condition() + "): " + node.detail() + ".";
-        return switch (Objects.requireNonNullElse(node.condition(), READY)) {
+    private static ClusterFinding conditionFinding(NodeReading node, String condition) {
+        String text = "It is not ready (" + condition + "): " + node.detail() + ".";
+        return switch (condition) {
             case "starting", "catching-up", "restored" ->
                 ClusterFinding.note(node.node(), text, NextStep.of("Wait; this is temporary."));
             case "sick" ->
@@ -90,7 +89,7 @@ final class ClusterChecks {
                         backlog.participant(),
                         describeHazards(backlog),
                         NextStep.of("See one, and what to do about it:", "show", backlog.oldest())));
-            } else if (isOverdue(backlog, now)) {
+            } else if (backlog.since().plus(OVERDUE_AFTER).isBefore(now)) {
                 findings.add(ClusterFinding.warning(
                         backlog.participant(),
                         pluralize(backlog.branches(), "branch") + " decided but not executed there, the oldest for "
@@ -116,10 +115,6 @@ final class ClusterChecks {
                 : ", with their locks held";
         String error = backlog.lastError() == null ? "" : ": " + backlog.lastError();
         return Ages.since(backlog.since(), now) + impact + error + ".";
-    }
-
-    static boolean isOverdue(ParticipantBacklog backlog, Instant now) {
-        return backlog.since().plus(OVERDUE_AFTER).isBefore(now);
     }
 
     static String pluralize(int number, String noun) {
@@ -169,8 +164,7 @@ final class ClusterChecks {
 
     /** Returns the findings that need a thorough survey: clocks, disks, versions, restores and authentication. */
     static List<ClusterFinding> checkEnvironment(ClusterReading cluster, Instant now) {
-        List<ClusterFinding> findings = new ArrayList<>();
-        findings.addAll(checkClocks(cluster.nodes()));
+        List<ClusterFinding> findings = new ArrayList<>(checkClocks(cluster.nodes()));
         cluster.nodes().forEach(node -> {
             Long free = node.diskFree();
             if (free != null && free >= 0 && free < LOW_DISK_BYTES && !"sick".equals(node.condition())) {

@@ -2,7 +2,6 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.DurationText;
@@ -50,14 +49,11 @@ final class ListCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        CoordinatorResponse page = page(session);
-        List<TransactionView> views = page.body()
-                .path("items")
-                .valueStream()
-                .map(TransactionReader::view)
-                .toList();
-        String next = page.body().path("next").asString("");
-        session.print(page.body(), () -> text(views, session.now()) + hints(views, next, session));
+        JsonNode page = page(session);
+        List<TransactionView> views =
+                page.path("items").valueStream().map(TransactionReader::view).toList();
+        String next = page.path("next").asString("");
+        session.print(page, () -> text(views, session.now()) + hints(views, next, session));
         return Verdict.CLEAN;
     }
 
@@ -76,15 +72,14 @@ final class ListCommand implements ShellCommand {
     /** Merges the clusters' pages. Ids sort by time, so one {@code --after} continues all of them. */
     @Override
     public Verdict run(Sessions sessions) {
-        Sessions.Results<CoordinatorResponse> pages = sessions.queryAll(this::page);
+        Sessions.Results<JsonNode> pages = sessions.queryAll(this::page);
         List<Item> all = new ArrayList<>();
-        pages.values().forEach((cluster, page) -> page.body()
-                .path("items")
+        pages.values().forEach((cluster, page) -> page.path("items")
                 .forEach(item -> all.add(new Item(cluster, item, TransactionReader.view(item)))));
         all.sort(Comparator.comparing((Item item) -> item.view().transaction()).reversed());
         // Beyond the end of a cluster's page, its older transactions would be missing from the merged list.
         String end = pages.values().values().stream()
-                .map(page -> page.body().path("next").asString(""))
+                .map(page -> page.path("next").asString(""))
                 .max(Comparator.naturalOrder())
                 .orElse("");
         List<Item> items = all.stream()
@@ -120,12 +115,8 @@ final class ListCommand implements ShellCommand {
         return items.isEmpty() ? text(List.of(), now) : table.toString();
     }
 
-    private CoordinatorResponse page(Session session) {
-        CoordinatorResponse page = session.coordinators().get("v1/transactions" + query(), "items");
-        if (page.isProblem()) {
-            throw page.failure();
-        }
-        return page;
+    private JsonNode page(Session session) {
+        return session.coordinators().get("v1/transactions" + query(), "items").result();
     }
 
     private String query() {

@@ -27,16 +27,13 @@ final class LocksCommand implements ShellCommand {
     @Override
     public Verdict run(Session session) {
         String query = after == null ? "" : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8);
-        CoordinatorResponse page = session.coordinators().get("v1/locks?limit=" + PAGE_SIZE + query, "items");
-        if (page.isProblem()) {
-            throw page.failure();
-        }
+        String path = "v1/locks?limit=" + PAGE_SIZE + query;
+        ObjectNode page = session.coordinators().get(path, "items").result().asObject();
         JsonNode deadlocks = deadlocks(session);
-        ObjectNode document = page.body().asObject();
         if (deadlocks != null) {
-            document.set("deadlocks", deadlocks);
+            page.set("deadlocks", deadlocks);
         }
-        session.print(document, () -> text(page.body(), session) + deadlockText(deadlocks, session.now()));
+        session.print(page, () -> text(page, session) + deadlockText(deadlocks, session.now()));
         return Verdict.CLEAN;
     }
 

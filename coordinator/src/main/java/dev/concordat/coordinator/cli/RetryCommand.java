@@ -7,6 +7,8 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -63,19 +65,14 @@ final class RetryCommand implements ShellCommand {
         if (view.decision() == null) {
             return "There was nothing to deliver: nothing is decided yet.";
         }
-        long open =
-                view.branches().stream().filter(ParticipantBacklog::isAwaited).count();
-        if (open == 0) {
+        List<String> awaited = view.branches().stream()
+                .filter(ParticipantBacklog::isAwaited)
+                .map(BranchView::participant)
+                .toList();
+        if (awaited.isEmpty()) {
             return "Done: every branch has acknowledged.";
         }
-        return "Retried, and " + ClusterChecks.pluralize((int) open, "branch") + " did not do it: "
-                + String.join(
-                        ", ",
-                        view.branches().stream()
-                                .filter(ParticipantBacklog::isAwaited)
-                                .map(BranchView::participant)
-                                .distinct()
-                                .toList())
-                + ".";
+        return "Retried, and " + ClusterChecks.pluralize(awaited.size(), "branch") + " did not do it: "
+                + String.join(", ", new LinkedHashSet<>(awaited)) + ".";
     }
 }

@@ -155,10 +155,7 @@ public final class Shell {
             ShellCommand command, CommonOptions commonOptions, Secrets secrets, PrintStream out, PrintStream err) {
         List<ClusterTarget> configured = ClusterTargets.parse(commonOptions.coordinators);
         List<URI> allUrls = ClusterTargets.urls(configured);
-        if (secrets.token() != null) {
-            CoordinatorUrls.unencrypted(allUrls)
-                    .forEach(url -> err.println("the token goes to " + url + " unencrypted"));
-        }
+        secrets.warnIfUnencrypted(allUrls, err);
         Function<List<URI>, Session> sessionFactory = urls -> new Session(
                 new ClusterClient(
                         urls.isEmpty() ? CoordinatorUrls.parse(List.of(CommonOptions.DEFAULT_COORDINATOR)) : urls,

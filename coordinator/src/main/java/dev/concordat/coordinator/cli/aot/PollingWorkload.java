@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.cli.aot;
 
 import dev.concordat.coordinator.cli.client.ClusterClient;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.protocol.TransactionId;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,14 +28,13 @@ final class PollingWorkload {
     }
 
     void runRound() {
-        bodyOf(node.send("PUT", "v1/participants/polling/instances/i", "{\"channel\":\"i\"}"));
-        bodyOf(node.send(
-                "POST", "v1/transactions/" + ids.get() + "/commit", "{\"await\":\"decision\"," + BRANCHES + "}"));
+        send("PUT", "v1/participants/polling/instances/i", "{\"channel\":\"i\"}");
+        send("POST", "v1/transactions/" + ids.get() + "/commit", "{\"await\":\"decision\"," + BRANCHES + "}");
         String batch = Stream.generate(ids)
                 .limit(BATCH_SIZE)
                 .map(id -> "{\"transaction\":\"%s\",%s}".formatted(id, BRANCHES))
                 .collect(Collectors.joining(",", "{\"commits\":[", "]}"));
-        bodyOf(node.send("POST", "v1/commits", batch));
+        send("POST", "v1/commits", batch);
         do {
             poll();
         } while (!report.isEmpty());
@@ -45,7 +43,7 @@ final class PollingWorkload {
     private void poll() {
         String request = "{\"participant\":\"polling\",\"channel\":\"i\",\"slot\":0,\"timeout\":\"PT0.01S\"%s}"
                 .formatted(report);
-        JsonNode order = bodyOf(node.send("POST", "v1/polls", request)).path("order");
+        JsonNode order = send("POST", "v1/polls", request).path("order");
         report = order.isObject() ? ",\"order\":%s,\"results\":[%s]".formatted(order.path("id"), results(order)) : "";
     }
 
@@ -57,7 +55,7 @@ final class PollingWorkload {
                 .collect(Collectors.joining(","));
     }
 
-    private static JsonNode bodyOf(CoordinatorResponse response) {
-        return response.result();
+    private JsonNode send(String method, String path, String body) {
+        return node.send(method, path, body).result();
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.springframework.util.FileSystemUtils;
 
 /** Runs a temporary, isolated node with dummy transactions, while its JVM records the AOT cache. */
@@ -30,7 +31,7 @@ final class TrainingRun implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 100;
     private static final int OK = 200;
-    private static final Pattern BRANCH = Pattern.compile("\\{\"transaction\":\"([0-9A-Z]+)\",\"branch\":\"([^\"]+)\"");
+    private static final Pattern BRANCH = Pattern.compile("\\{\"transaction\":\"[0-9A-Z]+\",\"branch\":\"[^\"]+\"");
 
     private final SecureRandom random = new SecureRandom();
     private final Path directory;
@@ -96,14 +97,11 @@ final class TrainingRun implements AutoCloseable {
         awaitReadiness();
         participant.createContext("/", exchange -> {
             String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            String results = String.join(
-                    ",",
-                    BRANCH.matcher(request)
-                            .results()
-                            .map(branch -> "{\"transaction\":\"%s\",\"branch\":\"%s\",\"result\":\"done\"}"
-                                    .formatted(branch.group(1), branch.group(2)))
-                            .toList());
-            byte[] response = ("{\"results\":[" + results + "]}").getBytes(StandardCharsets.UTF_8);
+            byte[] response = BRANCH.matcher(request)
+                    .results()
+                    .map(branch -> branch.group() + ",\"result\":\"done\"}")
+                    .collect(Collectors.joining(",", "{\"results\":[", "]}"))
+                    .getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
             exchange.sendResponseHeaders(OK, response.length);
             exchange.getResponseBody().write(response);

@@ -7,7 +7,6 @@ import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.ClusterTarget;
 import dev.concordat.coordinator.cli.client.ClusterTargets;
-import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Pause;
 import dev.concordat.coordinator.cli.client.Secrets;
@@ -152,7 +151,7 @@ public final class Audit {
         try {
             AuditOptions auditOptions = AuditOptions.parse(arguments, command);
             Secrets secrets = Secrets.of(environment, auditOptions.tokenFile());
-            warnIfTokenUnencrypted(auditOptions, secrets, err);
+            secrets.warnIfUnencrypted(auditOptions.coordinators(), err);
             return body.run(auditOptions, secrets);
         } catch (ClientFailure failure) {
             err.println(errorPrefix + failure.getMessage());
@@ -209,13 +208,5 @@ public final class Audit {
         List<Finding> secondFindings =
                 AuditRules.evaluate(collector.secondPass(suspects, first.participantDatabases()));
         return new AuditResult(first, AuditRules.confirmed(findings, secondFindings), urls(auditOptions), invocation);
-    }
-
-    /** Warns if the token is sent unencrypted. Nodes may use plain HTTP (ADR 7), so this is not an error. */
-    private static void warnIfTokenUnencrypted(AuditOptions auditOptions, Secrets secrets, PrintStream err) {
-        if (secrets.token() != null) {
-            CoordinatorUrls.unencrypted(auditOptions.coordinators())
-                    .forEach(url -> err.println("the token goes to " + url + " unencrypted"));
-        }
     }
 }

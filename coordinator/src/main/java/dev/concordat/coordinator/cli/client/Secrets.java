@@ -3,9 +3,12 @@ package dev.concordat.coordinator.cli.client;
 import dev.concordat.protocol.internal.UserInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +76,13 @@ public record Secrets(
             throw malformed(TOKEN, "visible ASCII characters only, as every token has");
         }
         return new Secrets(token, password(environment, PASSWORD), password(environment, MYSQL_PASSWORD));
+    }
+
+    /** Warns if the token is sent unencrypted. Nodes may use plain HTTP (ADR 7), so this is not an error. */
+    public void warnIfUnencrypted(List<URI> urls, PrintStream err) {
+        if (token != null) {
+            CoordinatorUrls.unencrypted(urls).forEach(url -> err.println("the token goes to " + url + " unencrypted"));
+        }
     }
 
     private static @Nullable String password(Map<String, String> environment, String name) {

@@ -63,23 +63,18 @@ public final class TransactionReader {
      * @param since the earliest creation time of the committed transactions to read
      */
     public TransactionListing decided(Instant since) {
-        List<TransactionView> found = new ArrayList<>();
-        boolean undeliveredComplete = undelivered(found);
+        TransactionListing undelivered = undelivered();
+        List<TransactionView> found = new ArrayList<>(undelivered.views());
         boolean committedComplete = list("status=committed", since, MAX_COMMITTED, found);
-        return new TransactionListing(found, !(undeliveredComplete && committedComplete));
+        return new TransactionListing(found, undelivered.truncated() || !committedComplete);
     }
 
     /** Lists the transactions that are decided but not complete. */
     public TransactionListing undelivered() {
         List<TransactionView> found = new ArrayList<>();
-        boolean complete = undelivered(found);
-        return new TransactionListing(found, !complete);
-    }
-
-    private boolean undelivered(List<TransactionView> found) {
         boolean committing = list("status=committing", Instant.MIN, MAX_UNFINISHED, found);
         boolean aborting = list("status=aborting", Instant.MIN, MAX_UNFINISHED, found);
-        return committing && aborting;
+        return new TransactionListing(found, !(committing && aborting));
     }
 
     /** Adds the matching transactions to {@code found}, and returns whether the list is complete. */
