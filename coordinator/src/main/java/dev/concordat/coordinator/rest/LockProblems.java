@@ -23,15 +23,10 @@ final class LockProblems {
      * @throws ProblemException if the operation was refused
      */
     static List<Lock> locksOrThrow(Reply reply, LockViews views) {
-        if (reply instanceof Reply.Rejected rejected) {
-            throw rejected.rejection() instanceof Rejection.AlreadyDecided decided
-                    ? decided(decided.transaction())
-                    : Rejections.problem(rejected.rejection());
+        if (reply instanceof Reply.Rejected(Rejection.AlreadyDecided decided)) {
+            throw decided(decided.transaction());
         }
-        if (!(reply instanceof Reply.OfLocks locks)) {
-            throw Rejections.unexpected(reply);
-        }
-        return switch (locks.result()) {
+        return switch (Rejections.expect(Reply.OfLocks.class, reply).result()) {
             case LockResult.Granted granted -> granted.locks();
             case LockResult.Done done -> List.of();
             case LockResult.Queued queued -> throw Rejections.unexpected(reply);

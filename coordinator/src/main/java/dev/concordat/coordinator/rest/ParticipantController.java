@@ -87,19 +87,9 @@ final class ParticipantController {
             throw Problem.INVALID_REQUEST.because(
                     "The fields channel and databases need feature level 5, which the cluster reaches when every node has run a version that supports it. Until then, register with a callback url and without them.");
         }
-        return switch (coordinator.register(registration)) {
-            case Reply.Leased leased ->
-                viewMapper.of(
-                        leased.instance(),
-                        cluster,
-                        coordinator.applied().table().lostUntil(),
-                        coordinator.leaderUrl());
-            case Reply.Rejected rejected -> throw Rejections.problem(rejected.rejection());
-            case Reply.Accepted other -> throw Rejections.unexpected(other);
-            case Reply.InquiryOutcome other -> throw Rejections.unexpected(other);
-            case Reply.OfLocks other -> throw Rejections.unexpected(other);
-            case Reply.NoResult other -> throw Rejections.unexpected(other);
-        };
+        Reply.Leased leased = Rejections.expect(Reply.Leased.class, coordinator.register(registration));
+        return viewMapper.of(
+                leased.instance(), cluster, coordinator.applied().table().lostUntil(), coordinator.leaderUrl());
     }
 
     @DeleteMapping("/{name}/instances/{instance}")

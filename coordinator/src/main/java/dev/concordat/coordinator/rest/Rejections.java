@@ -26,14 +26,15 @@ final class Rejections {
     }
 
     static Reply.Accepted acceptedOrThrow(Reply reply) {
-        return switch (reply) {
-            case Reply.Accepted accepted -> accepted;
-            case Reply.Rejected rejected -> throw problem(rejected.rejection());
-            case Reply.InquiryOutcome other -> throw unexpected(other);
-            case Reply.Leased other -> throw unexpected(other);
-            case Reply.OfLocks other -> throw unexpected(other);
-            case Reply.NoResult other -> throw unexpected(other);
-        };
+        return expect(Reply.Accepted.class, reply);
+    }
+
+    /** Returns the reply as the type that its command produces, and throws the problem of a rejection. */
+    static <R extends Reply> R expect(Class<R> type, Reply reply) {
+        if (type.isInstance(reply)) {
+            return type.cast(reply);
+        }
+        throw reply instanceof Reply.Rejected rejected ? problem(rejected.rejection()) : unexpected(reply);
     }
 
     static IllegalStateException unexpected(Reply reply) {
