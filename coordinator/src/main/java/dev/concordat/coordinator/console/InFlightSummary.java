@@ -5,7 +5,6 @@ import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.BranchState;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Finished;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Undelivered;
@@ -63,8 +62,10 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
         InFlightSummary scan(CoordinatorState state) {
             for (TransactionId id : state.table().unfinished()) {
                 GlobalTransaction transaction = state.table().find(id);
-                if (transaction != null) {
-                    add(transaction);
+                if (transaction instanceof Undelivered decided) {
+                    add(decided);
+                } else if (transaction instanceof Active) {
+                    active++;
                 }
             }
             List<StuckTransactions.StuckParticipant> participants = byParticipant.entrySet().stream()
@@ -87,16 +88,6 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
                             undecided,
                             shown,
                             participants.size() - shown.size()));
-        }
-
-        private void add(GlobalTransaction transaction) {
-            switch (transaction) {
-                case Active begun -> active++;
-                case Undelivered decided -> add(decided);
-                case Finished finished -> {
-                    // Never among the unfinished transactions.
-                }
-            }
         }
 
         private void add(Undelivered decided) {

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.security;
 
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -40,7 +39,7 @@ public final class RateLimit {
             return true;
         }
         if (nextAllowedAt.size() >= MAX_CALLERS && !nextAllowedAt.containsKey(caller.name())) {
-            evictIdle(now);
+            nextAllowedAt.values().removeIf(due -> due - now < 0);
             if (nextAllowedAt.size() >= MAX_CALLERS) {
                 return false;
             }
@@ -52,14 +51,6 @@ public final class RateLimit {
             return admitted[0] ? next + interval : previous;
         });
         return admitted[0];
-    }
-
-    private void evictIdle(long now) {
-        for (Iterator<Long> iterator = nextAllowedAt.values().iterator(); iterator.hasNext(); ) {
-            if (iterator.next() - now < 0) {
-                iterator.remove();
-            }
-        }
     }
 
     int callers() {

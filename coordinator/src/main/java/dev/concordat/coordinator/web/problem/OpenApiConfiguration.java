@@ -16,7 +16,7 @@ import io.swagger.v3.oas.models.tags.Tag;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springdoc.core.customizers.OpenApiCustomizer;
 import org.springframework.context.annotation.Bean;
@@ -86,9 +86,7 @@ class OpenApiConfiguration {
     /** Sorts paths and tags by name, because the order in which Spring finds controllers differs between runs. */
     private static void sort(OpenAPI api) {
         Paths paths = new Paths();
-        api.getPaths().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(entry -> paths.addPathItem(entry.getKey(), entry.getValue()));
+        paths.putAll(new TreeMap<>(api.getPaths()));
         api.setPaths(paths);
         if (api.getTags() != null) {
             api.getTags().sort(Comparator.comparing(Tag::getName));

@@ -83,14 +83,11 @@ public final class JsonFields {
     }
 
     public @Nullable Long optionalPositive(String field) {
-        JsonNode value = find(field);
-        if (value == null) {
-            return null;
-        }
-        if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < 1) {
-            throw invalid(field, "must be a positive whole number");
-        }
-        return value.longValue();
+        JsonNode value = find(
+                field,
+                node -> node.isIntegralNumber() && node.canConvertToLong() && node.longValue() >= 1,
+                "must be a positive whole number");
+        return value == null ? null : value.longValue();
     }
 
     /** Reads an array of strings, and parses each as {@link #value} does. */
@@ -159,9 +156,9 @@ public final class JsonFields {
         return value == null || value.isNull() ? null : value;
     }
 
-    private @Nullable JsonNode find(String field, Predicate<JsonNode> hasType, String problem) {
+    private @Nullable JsonNode find(String field, Predicate<JsonNode> isValid, String problem) {
         JsonNode value = find(field);
-        if (value != null && !hasType.test(value)) {
+        if (value != null && !isValid.test(value)) {
             throw invalid(field, problem);
         }
         return value;

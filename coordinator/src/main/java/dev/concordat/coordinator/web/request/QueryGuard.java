@@ -4,7 +4,6 @@ import dev.concordat.coordinator.web.problem.Problem;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.springframework.core.MethodParameter;
@@ -23,19 +22,19 @@ public final class QueryGuard implements HandlerInterceptor {
                     .map(MethodParameter::getParameter)
                     .map(java.lang.reflect.Parameter::getName)
                     .collect(Collectors.toSet());
-            request.getParameterMap().entrySet().forEach(entry -> check(entry, declared));
+            request.getParameterMap().forEach((name, values) -> check(name, values, declared));
         }
         return true;
     }
 
-    private static void check(Map.Entry<String, String[]> entry, Set<String> declared) {
-        if (!declared.contains(entry.getKey())) {
+    private static void check(String name, String[] values, Set<String> declared) {
+        if (!declared.contains(name)) {
             throw Problem.INVALID_REQUEST.because(
-                    "The query parameter " + Texts.quote(entry.getKey()) + " is not known here; leave it out.");
+                    "The query parameter " + Texts.quote(name) + " is not known here; leave it out.");
         }
-        if (entry.getValue().length != 1) {
+        if (values.length != 1) {
             throw Problem.INVALID_REQUEST.because(
-                    "The query parameter " + Texts.quote(entry.getKey()) + " is repeated; give it once.");
+                    "The query parameter " + Texts.quote(name) + " is repeated; give it once.");
         }
     }
 }
