@@ -3,30 +3,19 @@ package dev.concordat.protocol;
 /** The reason why a transaction was aborted. */
 public enum AbortReason implements WireName {
     /** A participant voted to refuse. */
-    VOTE_REFUSED("vote-refused"),
+    VOTE_REFUSED,
     /** A participant had no instance, could not be connected to, or its circuit was open. */
-    PARTICIPANT_UNREACHABLE("participant-unreachable"),
+    PARTICIPANT_UNREACHABLE,
     /** A participant was reached, but returned no usable vote in time. */
-    PREPARE_TIMEOUT("prepare-timeout"),
+    PREPARE_TIMEOUT,
     /** The transaction was begun and not committed before its deadline. */
-    DEADLINE_PASSED("deadline-passed"),
+    DEADLINE_PASSED,
     /** A caller requested the abort. */
-    REQUESTED("requested"),
+    REQUESTED,
     /** A participant's timeout expired for a transaction that the coordinator did not know. */
-    IN_DOUBT_INQUIRY("in-doubt-inquiry"),
+    IN_DOUBT_INQUIRY,
     /** The transaction was chosen as the victim of a deadlock. */
-    DEADLOCK("deadlock");
-
-    private final String wireName;
-
-    AbortReason(String wireName) {
-        this.wireName = wireName;
-    }
-
-    @Override
-    public String wireName() {
-        return wireName;
-    }
+    DEADLOCK;
 
     /**
      * Reads the wire form.

@@ -3,22 +3,11 @@ package dev.concordat.protocol;
 /** A participant's response to an abort. */
 public enum AbortResult implements WireName {
     /** The branch is rolled back, or recorded as aborted so that late work is rejected. */
-    DONE("done"),
+    DONE,
     /** The abort is not possible now; the coordinator retries. */
-    RETRY("retry"),
+    RETRY,
     /** A saga's step cannot be cancelled; earlier steps wait for an operator. For other branches, same as a retry. */
-    HAZARD("hazard");
-
-    private final String wireName;
-
-    AbortResult(String wireName) {
-        this.wireName = wireName;
-    }
-
-    @Override
-    public String wireName() {
-        return wireName;
-    }
+    HAZARD;
 
     /**
      * Reads the wire form.

@@ -3,22 +3,11 @@ package dev.concordat.protocol;
 /** A participant's response to a commit. */
 public enum CommitResult implements WireName {
     /** Committed, now or before. */
-    DONE("done"),
+    DONE,
     /** The commit is not possible now; the coordinator retries. */
-    RETRY("retry"),
+    RETRY,
     /** Heuristic outcome: the participant cannot prove that the branch was prepared there (R6). */
-    HAZARD("hazard");
-
-    private final String wireName;
-
-    CommitResult(String wireName) {
-        this.wireName = wireName;
-    }
-
-    @Override
-    public String wireName() {
-        return wireName;
-    }
+    HAZARD;
 
     /**
      * Reads the wire form.

@@ -3,20 +3,9 @@ package dev.concordat.protocol;
 /** The decision to commit or abort a global transaction. Irrevocable once applied. */
 public enum Decision implements WireName {
     /** Every branch commits. */
-    COMMIT("commit"),
+    COMMIT,
     /** Every branch rolls back. */
-    ABORT("abort");
-
-    private final String wireName;
-
-    Decision(String wireName) {
-        this.wireName = wireName;
-    }
-
-    @Override
-    public String wireName() {
-        return wireName;
-    }
+    ABORT;
 
     /**
      * Reads the wire form.

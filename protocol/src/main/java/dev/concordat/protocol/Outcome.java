@@ -3,22 +3,11 @@ package dev.concordat.protocol;
 /** The response to a participant's inquiry about a branch in doubt. */
 public enum Outcome implements WireName {
     /** The branch must commit. */
-    COMMIT("commit"),
+    COMMIT,
     /** The branch must roll back. */
-    ABORT("abort"),
+    ABORT,
     /** Nothing is decided yet; the participant queries again later. */
-    PENDING("pending");
-
-    private final String wireName;
-
-    Outcome(String wireName) {
-        this.wireName = wireName;
-    }
-
-    @Override
-    public String wireName() {
-        return wireName;
-    }
+    PENDING;
 
     /**
      * Reads the wire form.

@@ -3,22 +3,11 @@ package dev.concordat.protocol;
 /** A participant's vote on its branch, sent before the decision, either on request or unsolicited. */
 public enum Vote implements WireName {
     /** The branch is prepared and guaranteed to be able to commit. */
-    PREPARED("prepared"),
+    PREPARED,
     /** The branch has nothing to commit and needs no further call. */
-    READ_ONLY("read-only"),
+    READ_ONLY,
     /** The branch is permanently rolled back at the participant. */
-    REFUSED("refused");
-
-    private final String wireName;
-
-    Vote(String wireName) {
-        this.wireName = wireName;
-    }
-
-    @Override
-    public String wireName() {
-        return wireName;
-    }
+    REFUSED;
 
     /**
      * Reads the wire form.

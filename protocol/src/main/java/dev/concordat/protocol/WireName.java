@@ -1,10 +1,14 @@
 package dev.concordat.protocol;
 
+import dev.concordat.protocol.internal.EnumNames;
+
 /** An enumerated value whose form on the wire differs from its Java name. */
 public sealed interface WireName permits AbortReason, AbortResult, CommitResult, Decision, Outcome, Vote {
 
     /** The form used in JSON and in headers. */
-    String wireName();
+    default String wireName() {
+        return EnumNames.wireForm((Enum<?>) this);
+    }
 
     /** Finds the constant with the given wire form, or fails with a message that lists the known ones. */
     static <E extends WireName> E find(E[] constants, String name) {

@@ -1,21 +1,17 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.protocol.internal.EnumNames;
+
 /** The state of a target's circuit breaker. */
 public enum CircuitState {
     /** All calls are allowed. */
-    CLOSED("closed"),
+    CLOSED,
     /** No calls are allowed for now, because the target was unreachable too often. */
-    OPEN("open"),
+    OPEN,
     /** A few calls are allowed, to test whether the target has recovered. */
-    HALF_OPEN("half-open");
-
-    private final String wireName;
-
-    CircuitState(String wireName) {
-        this.wireName = wireName;
-    }
+    HALF_OPEN;
 
     public String wireName() {
-        return wireName;
+        return EnumNames.wireForm(this);
     }
 }

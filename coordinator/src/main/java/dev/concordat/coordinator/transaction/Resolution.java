@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
+import dev.concordat.protocol.internal.EnumNames;
+
 /**
  * An operator's record of the actual outcome of a branch that could never acknowledge.
  *
@@ -10,17 +12,11 @@ public record Resolution(VerifiedOutcome outcome, String reason, String operator
 
     /** The outcome of the branch, as verified by the operator. */
     public enum VerifiedOutcome {
-        COMMITTED("committed"),
-        ABORTED("aborted");
-
-        private final String wireName;
-
-        VerifiedOutcome(String wireName) {
-            this.wireName = wireName;
-        }
+        COMMITTED,
+        ABORTED;
 
         public String wireName() {
-            return wireName;
+            return EnumNames.wireForm(this);
         }
     }
 }

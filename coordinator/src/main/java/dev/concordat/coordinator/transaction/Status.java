@@ -1,21 +1,17 @@
 package dev.concordat.coordinator.transaction;
 
+import dev.concordat.protocol.internal.EnumNames;
+
 /** The phase of a transaction, as shown to users. */
 public enum Status {
-    ACTIVE("active"),
-    COMMITTING("committing"),
-    COMMITTED("committed"),
-    ABORTING("aborting"),
-    ABORTED("aborted");
-
-    private final String wireName;
-
-    Status(String wireName) {
-        this.wireName = wireName;
-    }
+    ACTIVE,
+    COMMITTING,
+    COMMITTED,
+    ABORTING,
+    ABORTED;
 
     public String wireName() {
-        return wireName;
+        return EnumNames.wireForm(this);
     }
 
     /**
@@ -25,7 +21,7 @@ public enum Status {
      */
     public static Status fromWire(String name) {
         for (Status status : values()) {
-            if (status.wireName.equals(name)) {
+            if (status.wireName().equals(name)) {
                 return status;
             }
         }
