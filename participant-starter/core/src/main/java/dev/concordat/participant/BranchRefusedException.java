@@ -14,6 +14,11 @@ public class BranchRefusedException extends GlobalTransactionException {
     private final boolean overload;
 
     /** Creates an exception whose message states the cause and the fix. */
+    public BranchRefusedException(TransactionId transaction, String message) {
+        this(transaction, message, null);
+    }
+
+    /** Creates an exception for a refusal that another failure has caused. */
     public BranchRefusedException(TransactionId transaction, String message, @Nullable Throwable cause) {
         this(transaction, message, cause, false);
     }

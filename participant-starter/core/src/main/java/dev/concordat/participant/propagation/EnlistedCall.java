@@ -164,7 +164,7 @@ final class EnlistedCall implements OutgoingCall {
     public BranchRefusedException onAbort(AbortHeader abort) {
         scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), abort.cause()));
         return new BranchRefusedException(
-                scope.transaction(), "the call to " + CallTarget.of(address) + " failed: " + abort.cause(), null);
+                scope.transaction(), "the call to " + CallTarget.of(address) + " failed: " + abort.cause());
     }
 
     @Override

@@ -145,7 +145,7 @@ public final class OutgoingCalls implements EnvironmentAware {
     /** Marks the whole transaction rollback-only, and returns the exception to throw. */
     static BranchRefusedException reject(BranchScope scope, String reason, String detail) {
         scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
-        return new BranchRefusedException(scope.transaction(), detail, null);
+        return new BranchRefusedException(scope.transaction(), detail);
     }
 
     /** Checks a call that the current thread makes outside any transaction, because its task may have left one. */
@@ -199,7 +199,7 @@ public final class OutgoingCalls implements EnvironmentAware {
     private OutgoingCall enlist(BranchScope scope, URI address) {
         if (scope.timeLeft().isZero()) {
             throw new BranchRefusedException(
-                    scope.transaction(), "it has timed out, so " + CallTarget.of(address) + " is not called", null);
+                    scope.transaction(), "it has timed out, so " + CallTarget.of(address) + " is not called");
         }
         BranchId branch;
         try {

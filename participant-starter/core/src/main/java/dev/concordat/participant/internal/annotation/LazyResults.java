@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.annotation;
 
 import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +60,6 @@ public final class LazyResults {
         if (TYPES.contains(type.getName()) || isLazy(type.getSuperclass())) {
             return true;
         }
-        for (Class<?> implemented : type.getInterfaces()) {
-            if (isLazy(implemented)) {
-                return true;
-            }
-        }
-        return false;
+        return Stream.of(type.getInterfaces()).anyMatch(LazyResults::isLazy);
     }
 }

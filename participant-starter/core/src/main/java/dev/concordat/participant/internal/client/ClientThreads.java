@@ -5,9 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,9 +15,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClientThreads {
 
-    /** Longer than the interval between lease renewals. */
-    private static final int IDLE_SECONDS = 10;
-
     private final ExecutorService threads;
 
     ClientThreads() {
@@ -27,8 +22,7 @@ final class ClientThreads {
     }
 
     ClientThreads(ThreadFactory factory) {
-        this.threads = new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+        this.threads = DaemonThreads.unbounded(factory);
     }
 
     /**

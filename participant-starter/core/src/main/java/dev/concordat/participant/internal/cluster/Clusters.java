@@ -51,12 +51,7 @@ public final class Clusters implements ClusterLookup {
     }
 
     public Optional<Cluster> find(String id) {
-        for (Cluster cluster : all) {
-            if (cluster.id().equals(id)) {
-                return Optional.of(cluster);
-            }
-        }
-        return Optional.empty();
+        return all.stream().filter(cluster -> cluster.id().equals(id)).findFirst();
     }
 
     /** Returns the cluster of a transaction that runs in this service. */

@@ -113,14 +113,12 @@ public final class CapturedContext {
      * state, so its work is rejected if the scope has ended.
      */
     public BranchScope.Binding begin() {
-        CapturedContext tracked = startTracking();
-        return ThreadBinding.push(scope, tracked);
+        return ThreadBinding.push(scope, startTracking());
     }
 
     /** Like {@link #begin()}, for an executor that propagates the context of every task. */
     public BranchScope.Binding beginTask() {
-        CapturedContext tracked = startTracking();
-        return ThreadBinding.pushTask(scope, tracked);
+        return ThreadBinding.pushTask(scope, startTracking());
     }
 
     private CapturedContext startTracking() {

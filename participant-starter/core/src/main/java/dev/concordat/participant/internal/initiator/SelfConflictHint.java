@@ -25,6 +25,6 @@ final class SelfConflictHint {
         if (failure instanceof OptimisticLockingFailureException) {
             throw new BranchRefusedException(scope.transaction(), hint.get(), failure);
         }
-        failure.addSuppressed(new BranchRefusedException(scope.transaction(), hint.get(), null));
+        failure.addSuppressed(new BranchRefusedException(scope.transaction(), hint.get()));
     }
 }

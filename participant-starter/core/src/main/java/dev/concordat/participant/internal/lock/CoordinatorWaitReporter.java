@@ -9,9 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -29,13 +26,7 @@ public final class CoordinatorWaitReporter implements WaitReporter {
     private final ParticipantName participant;
 
     /** At most one thread for each channel, which ends when it is idle. */
-    private final Executor threads = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            10,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            DaemonThreads.named("concordat-wait-reports"));
+    private final Executor threads = DaemonThreads.unbounded(DaemonThreads.named("concordat-wait-reports"));
 
     /** Creates a reporter; {@code client} belongs to the default cluster, which has the one graph of all clusters. */
     public CoordinatorWaitReporter(Supplier<LockClient> client, ParticipantName participant) {

@@ -95,8 +95,7 @@ public final class PlaceholderBranches implements ParticipantResource {
         return new BranchRefusedException(
                 guarded.transaction(),
                 "the TCC branch " + guarded.branch()
-                        + " did not run, because it could not be tied to the transaction's locks: " + reason,
-                null);
+                        + " did not run, because it could not be tied to the transaction's locks: " + reason);
     }
 
     @Override

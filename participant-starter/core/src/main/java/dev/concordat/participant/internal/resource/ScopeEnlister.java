@@ -89,11 +89,10 @@ public final class ScopeEnlister implements Enlister {
             throw new BranchRefusedException(
                     scope.transaction(),
                     "the resource '" + resource.name() + "' is not a bean, so its branches could not be finished."
-                            + " Declare it as a bean of type ParticipantResource",
-                    null);
+                            + " Declare it as a bean of type ParticipantResource");
         }
         if (scope.timeLeft().isZero()) {
-            throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
+            throw new BranchRefusedException(scope.transaction(), "it has timed out");
         }
         String refusal = admission.apply(scope);
         if (refusal != null) {

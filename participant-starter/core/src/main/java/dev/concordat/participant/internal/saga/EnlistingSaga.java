@@ -47,8 +47,7 @@ final class EnlistingSaga implements SagaContext {
     public void enlistStep(BranchId step) {
         String refused = "the step " + step + " did not run, because ";
         scope.branches().globalAbortCause().ifPresent(cause -> {
-            throw new BranchRefusedException(
-                    scope.transaction(), refused + "the saga must abort: " + cause.detail(), null);
+            throw new BranchRefusedException(scope.transaction(), refused + "the saga must abort: " + cause.detail());
         });
         SagaClient.Reply reply =
                 coordinators.enlist(scope.transaction(), BranchRequest.step(step.value(), participant.value()));
@@ -61,7 +60,7 @@ final class EnlistingSaga implements SagaContext {
         }
         throw reply.isLost()
                 ? BranchRefusedException.overloaded(scope.transaction(), message, null)
-                : new BranchRefusedException(scope.transaction(), message, null);
+                : new BranchRefusedException(scope.transaction(), message);
     }
 
     /** The branch itself cannot be enlisted, because a commit would then include it even if its call fails. */
@@ -85,7 +84,7 @@ final class EnlistingSaga implements SagaContext {
     public void beforePrepare(BranchId branch) {
         guard(branch);
         scope.branches().globalAbortCause().ifPresent(cause -> {
-            throw new BranchRefusedException(scope.transaction(), cause.detail(), null);
+            throw new BranchRefusedException(scope.transaction(), cause.detail());
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.support;
 
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -41,5 +42,10 @@ public final class DaemonThreads {
                 size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queueCapacity), threads);
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** Creates a pool with a thread for each running task. An idle one outlasts the interval between lease renewals. */
+    public static ThreadPoolExecutor unbounded(ThreadFactory threads) {
+        return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     }
 }

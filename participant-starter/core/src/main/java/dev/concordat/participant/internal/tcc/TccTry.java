@@ -180,7 +180,6 @@ final class TccTry {
     private BranchRefusedException refused(String reason) {
         return new BranchRefusedException(
                 enlistment.branch().transaction(),
-                "the TCC branch '" + method.name() + "' (" + enlistment.branch().branch() + ") did not run: " + reason,
-                null);
+                "the TCC branch '" + method.name() + "' (" + enlistment.branch().branch() + ") did not run: " + reason);
     }
 }

@@ -175,7 +175,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         Exception thrown = failure;
         if (thrown == null || cause == PreparePlan.Cause.TIMEOUT) {
             thrown = new BranchRefusedException(
-                    start.key().transaction(), "it timed out before this branch was prepared", null);
+                    start.key().transaction(), "it timed out before this branch was prepared");
             failure = thrown;
         }
         try {

@@ -21,7 +21,7 @@ final class SpringBatchGuard {
                 && isCalledFrom("org.springframework.batch.core.repository.")
                 && isCalledFrom("org.springframework.batch.core.step.")) {
             scope.branches().setRollbackOnly("vote-refused", REASON);
-            throw new BranchRefusedException(scope.transaction(), REASON, null);
+            throw new BranchRefusedException(scope.transaction(), REASON);
         }
     }
 

@@ -109,7 +109,7 @@ public final class BranchEnlistment {
             BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
             throws SQLException {
         if (scope.timeLeft().isZero()) {
-            throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
+            throw new BranchRefusedException(scope.transaction(), "it has timed out");
         }
         Location.Found location = locate(scope, connection);
         String refusal = location.database().admission().refusal(scope);
@@ -179,7 +179,7 @@ public final class BranchEnlistment {
         }
         String reason = ((Location.NotFound) location).reason();
         scope.branches().setRollbackOnly("vote-refused", reason);
-        throw new BranchRefusedException(scope.transaction(), reason, null);
+        throw new BranchRefusedException(scope.transaction(), reason);
     }
 
     /** Whether statements outside a local transaction are prevented from writing. */

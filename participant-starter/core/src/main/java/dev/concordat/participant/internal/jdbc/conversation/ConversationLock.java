@@ -66,8 +66,7 @@ final class ConversationLock {
         return new BranchRefusedException(
                 transaction.key().transaction(),
                 "the local transaction that branch " + transaction.key().branch() + " holds open cannot continue: "
-                        + reason,
-                null);
+                        + reason);
     }
 
     /** Waits for the turn of the work. {@code factory} makes the enlistment of a call that has none yet. */

@@ -146,7 +146,7 @@ public final class HeldTransactions implements AutoCloseable {
                 remaining = 0;
             }
             if (remaining <= 0) {
-                throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
+                throw new BranchRefusedException(scope.transaction(), "it has timed out");
             }
             held = open.get(scope.transaction());
         }
@@ -180,7 +180,7 @@ public final class HeldTransactions implements AutoCloseable {
         Optional<String> reason = endReasons.get(transaction);
         if (reason.isPresent()) {
             throw new BranchRefusedException(
-                    transaction, "its held transaction on this instance has ended: " + reason.get(), null);
+                    transaction, "its held transaction on this instance has ended: " + reason.get());
         }
         if (draining) {
             throw BranchRefusedException.overloaded(transaction, "this instance is shutting down", null);

@@ -26,8 +26,7 @@ public final class Refusals {
                 transaction,
                 command + " was sent as SQL, which would begin or end a local transaction"
                         + " outside the control of the global one: use @Transactional, a"
-                        + " TransactionTemplate, or the methods of the JDBC connection",
-                null);
+                        + " TransactionTemplate, or the methods of the JDBC connection");
     }
 
     public static BranchRefusedException endedExternally(BranchKey key) {
@@ -36,8 +35,7 @@ public final class Refusals {
                 "the local transaction of branch " + key.branch()
                         + " was ended by SQL (COMMIT, ROLLBACK or PREPARE TRANSACTION) or on the driver's own"
                         + " connection, and what it wrote may be committed: the global transaction cannot"
-                        + " commit. End it through @Transactional or the methods of the JDBC connection",
-                null);
+                        + " commit. End it through @Transactional or the methods of the JDBC connection");
     }
 
     public static BranchRefusedException sessionSwitched(TransactionId transaction) {
@@ -46,8 +44,7 @@ public final class Refusals {
                 "the JDBC driver reconnected or switched to another physical connection while a local transaction or a statement was"
                         + " in use, so the work cannot be prepared as one branch. After a lost connection, try again in a new global"
                         + " transaction. Otherwise let the driver switch only between local transactions, and create statements after"
-                        + " calling setReadOnly",
-                null);
+                        + " calling setReadOnly");
     }
 
     public static BranchRefusedException onReplica(BranchKey key) {
@@ -55,8 +52,7 @@ public final class Refusals {
                 key.transaction(),
                 "branch " + key.branch()
                         + " began on a standby or with an account that may only read, so that nothing can be prepared. Use the primary's"
-                        + " DataSource; if the standby has just been promoted, try again",
-                null);
+                        + " DataSource; if the standby has just been promoted, try again");
     }
 
     public static BranchRefusedException foreignStatement(BranchKey key) {
@@ -65,8 +61,7 @@ public final class Refusals {
                 "a statement from outside this transaction used the connection on which branch " + key.branch()
                         + " is open, and would become part of that branch. Give it its own"
                         + " connection with @Transactional(propagation = REQUIRES_NEW),"
-                        + " which commits independently of the global transaction",
-                null);
+                        + " which commits independently of the global transaction");
     }
 
     public static BranchRefusedException unwrapInConversation(TransactionId transaction) {
@@ -74,8 +69,7 @@ public final class Refusals {
                 transaction,
                 "work on the driver's own connection (COPY, large objects, an unwrapped"
                         + " connection) cannot be part of a conversation, whose connection is shared"
-                        + " between calls. Use prepare = ON_RETURN for this transaction, or use plain SQL",
-                null);
+                        + " between calls. Use prepare = ON_RETURN for this transaction, or use plain SQL");
     }
 
     public static BranchRefusedException schemaChangeInConversation(TransactionId transaction) {
@@ -83,8 +77,7 @@ public final class Refusals {
                 transaction,
                 "the schema of a session cannot be changed within a conversation, whose"
                         + " connection is shared between calls. Use SET LOCAL search_path, or set the"
-                        + " same schema for all calls before the local transaction begins",
-                null);
+                        + " same schema for all calls before the local transaction begins");
     }
 
     public static BranchRefusedException branchAlreadyEnded(BranchKey key, @Nullable SQLException cause) {

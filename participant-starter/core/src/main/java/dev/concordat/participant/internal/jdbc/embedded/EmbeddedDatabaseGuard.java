@@ -89,7 +89,7 @@ final class EmbeddedDatabaseGuard {
                     + " wherever global transactions run, including tests, or give up atomicity"
                     + " for it with concordat.participant.excluded-data-sources=" + dataSource;
             scope.branches().setRollbackOnly("branch-refused", reason);
-            throw new BranchRefusedException(scope.transaction(), reason, null);
+            throw new BranchRefusedException(scope.transaction(), reason);
         });
     }
 }

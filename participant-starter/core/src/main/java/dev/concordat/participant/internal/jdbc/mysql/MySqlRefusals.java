@@ -27,24 +27,21 @@ final class MySqlRefusals {
                 "branch " + key.branch()
                         + " cannot be prepared: it may have written one of the non-transactional tables "
                         + tables + " through " + route + ", and such a write stays. MariaDB cannot rule that out once a"
-                        + " transaction has created or dropped a temporary table. Convert these tables with ALTER TABLE ... ENGINE=InnoDB",
-                null);
+                        + " transaction has created or dropped a temporary table. Convert these tables with ALTER TABLE ... ENGINE=InnoDB");
     }
 
     static BranchRefusedException nonTransactional(BranchKey key, String table, String engine) {
         return new BranchRefusedException(
                 key.transaction(),
                 "the table " + table + " uses the non-transactional engine " + engine
-                        + ", so a write to it could not be rolled back. " + INNODB,
-                null);
+                        + ", so a write to it could not be rolled back. " + INNODB);
     }
 
     static BranchRefusedException unknownDriver(BranchKey key) {
         return new BranchRefusedException(
                 key.transaction(),
                 "the connection does not unwrap to MySQL Connector/J or MariaDB Connector/J 3 or later. Use one of these drivers, and only"
-                        + " wrappers that support unwrap",
-                null);
+                        + " wrappers that support unwrap");
     }
 
     /** Translates a failure of XA START. */

@@ -42,8 +42,7 @@ final class MySqlRules implements SqlRules {
             throw new BranchRefusedException(
                     transaction,
                     "concordat.strict=true rejects a stored program outside a local transaction, because it could switch"
-                            + " read-only mode off and commit. Put @Transactional on the method",
-                    null);
+                            + " read-only mode off and commit. Put @Transactional on the method");
         }
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(transaction, traits.transactionCommand());

@@ -19,16 +19,14 @@ final class PostgresRefusals {
                 "the statement mentions NOTIFY, or a function or view that notifies. Outside a local"
                         + " transaction, the notification would be delivered immediately, even if the global"
                         + " transaction aborts. Put @Transactional on the method, so that the server can detect a"
-                        + " real notification, and notify after the outcome, from a @TransactionalEventListener",
-                null);
+                        + " real notification, and notify after the outcome, from a @TransactionalEventListener");
     }
 
     static BranchRefusedException notReplicated(BranchKey key) {
         return new BranchRefusedException(
                 key.transaction(),
                 "the wait of branch " + key.branch() + " for the synchronous standby was canceled, so a failover could"
-                        + " lose it. Check pg_stat_replication on the primary, and try again when the standby is back",
-                null);
+                        + " lose it. Check pg_stat_replication on the primary, and try again when the standby is back");
     }
 
     /** Translates a PREPARE failure into the user's terms if it is recognized, and otherwise returns it unchanged. */
