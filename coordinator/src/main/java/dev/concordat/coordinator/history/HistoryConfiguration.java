@@ -61,7 +61,7 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
     @Bean
     HistoryReader historyReader(
             NamedParameterJdbcOperations historyOperations, JdbcAggregateTemplate aggregates, JsonMapper mapper) {
-        return new PostgresHistoryReader(JdbcClient.create(historyOperations), aggregates, mapper);
+        return new HistoryReader(JdbcClient.create(historyOperations), aggregates, mapper);
     }
 
     @Bean

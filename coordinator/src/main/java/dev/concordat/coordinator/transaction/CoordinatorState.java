@@ -5,7 +5,6 @@ import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -132,14 +131,11 @@ public record CoordinatorState(
 
     /** Returns the active transactions whose deadline has passed at {@code time}, the most overdue first. */
     public List<TransactionId> expiredAt(LogTime time, int limit) {
-        List<TransactionId> expired = new ArrayList<>();
-        for (DueEntry dueEntry : table.deadlines()) {
-            if (expired.size() == limit || time.isBefore(dueEntry.at())) {
-                break;
-            }
-            expired.add(dueEntry.id());
-        }
-        return expired;
+        return table.deadlines().stream()
+                .takeWhile(entry -> !time.isBefore(entry.at()))
+                .limit(limit)
+                .map(DueEntry::id)
+                .toList();
     }
 
     /** Counts the outstanding deliveries. */

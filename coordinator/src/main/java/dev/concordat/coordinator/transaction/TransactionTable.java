@@ -136,14 +136,10 @@ public record TransactionTable(
 
     /** Returns the active sagas that are not suspended, the one with the oldest turn first. */
     public List<Active> longestRunningSagas(int limit) {
-        List<Active> sagas = new ArrayList<>();
-        for (DueEntry entry : runningSagas) {
-            if (sagas.size() == limit) {
-                break;
-            }
-            sagas.add((Active) Objects.requireNonNull(byId.get(entry.id())));
-        }
-        return sagas;
+        return runningSagas.stream()
+                .limit(limit)
+                .map(entry -> (Active) Objects.requireNonNull(byId.get(entry.id())))
+                .toList();
     }
 
     /** Returns every transaction, full or summarized, that completed at or after {@code time}, in no defined order. */
