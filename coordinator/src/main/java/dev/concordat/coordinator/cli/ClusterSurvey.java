@@ -95,9 +95,9 @@ final class ClusterSurvey {
         return fallback.path("members")
                 .valueStream()
                 .filter(member -> name(member).equals(leader))
-                .map(member -> url(member))
                 .findFirst()
-                .map(url -> url == null ? null : view(url))
+                .map(member -> url(member))
+                .map(this::view)
                 .orElse(fallback);
     }
 
