@@ -108,7 +108,8 @@ class AdmissionLimiterTest {
             assertThat(withLongTimeout.tryAcquire(1)).isTrue();
         }
         List<CompletableFuture<Boolean>> waiters = IntStream.range(0, AdmissionLimiter.MAX_QUEUED + 20)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> withLongTimeout.tryAcquire(1), Thread::startVirtualThread))
+                .mapToObj(i ->
+                        CompletableFuture.supplyAsync(() -> withLongTimeout.tryAcquire(1), Thread::startVirtualThread))
                 .toList();
         Awaitility.await()
                 .until(() -> waiters.stream().filter(CompletableFuture::isDone).count() == 20);

@@ -302,8 +302,11 @@ class CommitFlowTest {
         Reply decision = fixture.commit(id, branch("1", Vote.PREPARED));
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));
 
-        Reply repeated = fixture.coordinator.beginCommit(
-                new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Requester.UNIDENTIFIED).await();
+        Reply repeated = fixture.coordinator
+                .beginCommit(
+                        new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)),
+                        Requester.UNIDENTIFIED)
+                .await();
 
         assertThat(decided(decision).status()).isEqualTo(Status.COMMITTING);
         assertThat(decided(repeated)).isInstanceOf(Committed.class);
@@ -314,8 +317,11 @@ class CommitFlowTest {
     void abortReturnsWithoutWaitingForDeliveries() {
         fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Requester.UNIDENTIFIED);
 
-        Reply reply = fixture.coordinator.beginCommit(
-                new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Requester.UNIDENTIFIED).await();
+        Reply reply = fixture.coordinator
+                .beginCommit(
+                        new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)),
+                        Requester.UNIDENTIFIED)
+                .await();
 
         assertThat(decided(reply).status()).isEqualTo(Status.ABORTING);
     }

@@ -59,7 +59,9 @@ class CoordinatorTest {
 
             assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED))
                     .isInstanceOf(OverloadedException.class);
-            assertThatThrownBy(() -> coordinator.beginCommit(order, Requester.UNIDENTIFIED).await())
+            assertThatThrownBy(() -> coordinator
+                            .beginCommit(order, Requester.UNIDENTIFIED)
+                            .await())
                     .isInstanceOf(OverloadedException.class);
             assertThatThrownBy(() -> coordinator.abort(other, null, List.of(), Requester.UNIDENTIFIED))
                     .isInstanceOf(OverloadedException.class);
@@ -70,7 +72,9 @@ class CoordinatorTest {
             CommitSpec order =
                     new CommitSpec(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
-            assertThat(decided(coordinator.beginCommit(order, Requester.UNIDENTIFIED).await())
+            assertThat(decided(coordinator
+                                    .beginCommit(order, Requester.UNIDENTIFIED)
+                                    .await())
                             .decision())
                     .isEqualTo(Decision.COMMIT);
             assertThat(decided(coordinator.abort(second, null, List.of(), Requester.UNIDENTIFIED))
@@ -158,8 +162,10 @@ class CoordinatorTest {
         AtomicReference<Reply> response = new AtomicReference<>();
         CommitSpec order =
                 new CommitSpec(id, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ofMinutes(5));
-        Thread waiting =
-                Thread.ofVirtual().start(() -> response.set(fixture.coordinator.beginCommit(order, Requester.UNIDENTIFIED).await()));
+        Thread waiting = Thread.ofVirtual()
+                .start(() -> response.set(fixture.coordinator
+                        .beginCommit(order, Requester.UNIDENTIFIED)
+                        .await()));
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
 
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));

@@ -68,8 +68,11 @@ final class RuntimeFixture {
     }
 
     Reply commit(TransactionId id, BranchSpec... branches) {
-        return coordinator.beginCommit(
-                new CommitSpec(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED).await();
+        return coordinator
+                .beginCommit(
+                        new CommitSpec(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO),
+                        Requester.UNIDENTIFIED)
+                .await();
     }
 
     static Decided decided(Reply reply) {

@@ -129,7 +129,8 @@ class DeliveryRulesTest {
             assertThat(replica.branch("1").state()).isEqualTo(BranchState.RESOLVED);
             assertThat(replica.branch("1").resolution()).isEqualTo(TransactionFixtures.FOUND_COMMITTED);
             assertThat(replica.transaction()).isInstanceOf(Committed.class);
-            assertThat(((Decided) replica.transaction()).branches().anyResolved()).isTrue();
+            assertThat(((Decided) replica.transaction()).branches().anyResolved())
+                    .isTrue();
         }
 
         @Test

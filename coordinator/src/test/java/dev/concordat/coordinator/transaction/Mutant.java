@@ -24,7 +24,8 @@ public enum Mutant implements StateMachineVariant {
         public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             return forgetting(
                     super.apply(state, command, timestamp),
-                    existing -> existing instanceof Finished finished && finished.branches().anyResolved());
+                    existing -> existing instanceof Finished finished
+                            && finished.branches().anyResolved());
         }
     },
     SKIPS_OWNER_CHECK {

@@ -139,8 +139,8 @@ final class MembershipCheck {
                 }
             } catch (RuntimeException | Error e) {
                 LOGGER.atError().setCause(e).log("The membership check of this node failed and will be retried");
-                }
-LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
     }
 
@@ -151,7 +151,8 @@ LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         try (RaftAdminClient admin = new RaftAdminClient(current.getGroup().getGroupId(), transport, REQUEST_TIMEOUT)) {
             while (!deadline.isExpired() && !stopping) {
                 for (RaftPeer peer : others) {
-                    @Nullable MembershipView view = admin.tryQueryMembership(peer).orElse(null);
+                    @Nullable
+                    MembershipView view = admin.tryQueryMembership(peer).orElse(null);
                     if (view != null && view.stable()) {
                         return view.member(current.getId().toString()) == null;
                     }

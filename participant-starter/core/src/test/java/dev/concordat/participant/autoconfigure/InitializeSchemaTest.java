@@ -20,6 +20,7 @@ class InitializeSchemaTest {
         assertThat(createsSchema(Map.of())).isTrue();
         assertThat(createsSchema(Map.of("concordat.participant.initialize-schema", "never")))
                 .isFalse();
-        assertThat(createsSchema(Map.of("concordat.participant.migrate", "false"))).isFalse();
+        assertThat(createsSchema(Map.of("concordat.participant.migrate", "false")))
+                .isFalse();
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.idempotency;
 
-import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.json.ValueComparison;
+import dev.concordat.participant.internal.support.ClassValues;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,15 +113,15 @@ final class Payloads {
     private record Matches(List<Match> rules, boolean ignored) {}
 
     private static final ClassValue<Matches> MATCHES = ClassValues.of(type -> {
-            List<Class<?>> types = supertypes(type).distinct().toList();
-            return new Matches(
-                    RULES.stream()
-                            .flatMap(rule -> types.stream()
-                                    .filter(each -> each.getName().equals(rule.type()))
-                                    .map(each -> new Match(rule, each)))
-                            .toList(),
-                    types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith)));
-});
+        List<Class<?>> types = supertypes(type).distinct().toList();
+        return new Matches(
+                RULES.stream()
+                        .flatMap(rule -> types.stream()
+                                .filter(each -> each.getName().equals(rule.type()))
+                                .map(each -> new Match(rule, each)))
+                        .toList(),
+                types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith)));
+    });
 
     private Payloads() {}
 

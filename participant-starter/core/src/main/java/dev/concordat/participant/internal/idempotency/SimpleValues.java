@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.idempotency;
 
-import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.json.ValueComparison;
+import dev.concordat.participant.internal.support.ClassValues;
 import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -39,12 +39,12 @@ final class SimpleValues {
     private static final Logger LOG = LoggerFactory.getLogger(SimpleValues.class);
 
     private static final ClassValue<Boolean> WARNED = ClassValues.of(type -> {
-            LOG.warn(
-                    "An argument of a call with an idempotency key has state that cannot be compared, so a reused key is not"
-                            + " detected by it. Pass its content or a checksum, or make the field transient, type={}",
-                    type.getName());
-            return true;
-});
+        LOG.warn(
+                "An argument of a call with an idempotency key has state that cannot be compared, so a reused key is not"
+                        + " detected by it. Pass its content or a checksum, or make the field transient, type={}",
+                type.getName());
+        return true;
+    });
 
     private SimpleValues() {}
 

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.snapshot;
 
-import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.annotation.LazyResults;
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -76,14 +76,14 @@ final class UnevaluatedParts {
             "tools.jackson.");
 
     private static final ClassValue<Boolean> IS_LAZY = ClassValues.of(type -> {
-            List<String> names = supertypes(type).map(Class::getName).toList();
-            boolean adHoc = type.isHidden() || type.isAnonymousClass();
-            return LazyResults.isLazy(type)
-                    || names.stream().anyMatch(LAZY_TYPES::contains)
-                    || (names.contains("java.sql.ResultSet") && !names.contains("javax.sql.rowset.CachedRowSet"))
-                    || (adHoc && names.stream().anyMatch(name -> name.endsWith("Supplier")))
-                    || (adHoc && Iterable.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type));
-});
+        List<String> names = supertypes(type).map(Class::getName).toList();
+        boolean adHoc = type.isHidden() || type.isAnonymousClass();
+        return LazyResults.isLazy(type)
+                || names.stream().anyMatch(LAZY_TYPES::contains)
+                || (names.contains("java.sql.ResultSet") && !names.contains("javax.sql.rowset.CachedRowSet"))
+                || (adHoc && names.stream().anyMatch(name -> name.endsWith("Supplier")))
+                || (adHoc && Iterable.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type));
+    });
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Deque<Object> pending = new ArrayDeque<>();

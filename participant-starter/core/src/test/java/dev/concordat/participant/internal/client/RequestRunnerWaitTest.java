@@ -40,7 +40,8 @@ class RequestRunnerWaitTest {
         Duration minute = Duration.ofMinutes(1);
         return new RequestRunner(
                         nodeSender,
-                        TestClients.settings(List.of(url), null, minute, minute, minute).timeouts(1),
+                        TestClients.settings(List.of(url), null, minute, minute, minute)
+                                .timeouts(1),
                         new HedgeBudget(),
                         0,
                         RequestBudget.of(budget))

@@ -44,8 +44,8 @@ class SingleAddressFailoverTest {
 
     /** Returns a client whose pool has several connections, all to the faulty node, which is still working. */
     private CoordinatorClient connectedClient(Duration requestTimeout) {
-        CoordinatorClient client = TestClients.of(
-                TestClients.settings(List.of(balancer.url()), null, BUDGET, requestTimeout, BUDGET));
+        CoordinatorClient client =
+                TestClients.of(TestClients.settings(List.of(balancer.url()), null, BUDGET, requestTimeout, BUDGET));
         AtomicInteger arrived = new AtomicInteger();
         faulty.respondWith(request -> {
             arrived.incrementAndGet();

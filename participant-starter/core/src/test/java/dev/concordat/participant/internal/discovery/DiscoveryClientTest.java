@@ -190,8 +190,8 @@ class DiscoveryClientTest {
     }
 
     private static CoordinatorClient client(NodeSource source) {
-        CoordinatorClient client = TestClients.of(
-                new CoordinatorSettings(source, () -> "secret", BUDGET, BUDGET, BUDGET, null, false));
+        CoordinatorClient client =
+                TestClients.of(new CoordinatorSettings(source, () -> "secret", BUDGET, BUDGET, BUDGET, null, false));
         assertThat(client.checkCluster()).isEmpty();
         return client;
     }

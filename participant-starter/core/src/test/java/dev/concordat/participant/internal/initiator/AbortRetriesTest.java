@@ -33,8 +33,8 @@ class AbortRetriesTest {
     private final StubCoordinator coordinator = new StubCoordinator();
     private final List<Request> accepted = new CopyOnWriteArrayList<>();
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
-    private final CoordinatorClient client = TestClients.of(
-            TestClients.settings(List.of(URI.create(coordinator.url())), null, LONG, LONG, LONG));
+    private final CoordinatorClient client =
+            TestClients.of(TestClients.settings(List.of(URI.create(coordinator.url())), null, LONG, LONG, LONG));
     private final AbortRetries retries = new AbortRetries(client, 2);
     private final Initiator initiator = Initiators.of(
             client,

@@ -47,8 +47,8 @@ class CoordinatedTransactionTemplateTest {
     private final PlatformTransactionManager manager = Mockito.mock();
     private final GlobalTransactionTemplate template = Initiators.template(
             Initiators.of(
-                    TestClients.of(TestClients.settings(
-                            List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
+                    TestClients.of(
+                            TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                     new InitiatorSettings(
                             new ParticipantName("travel"),
                             Duration.ofMinutes(1),

@@ -68,8 +68,7 @@ record StoringConnections(String channel, Outbox outbox) {
     }
 
     private @Nullable Object session(
-            String method, @Nullable Object[] arguments, Function<Outbox.Encoder, Message> store)
-            throws JMSException {
+            String method, @Nullable Object[] arguments, Function<Outbox.Encoder, Message> store) throws JMSException {
         return switch (method) {
             case "createProducer" -> producer((Destination) arguments[0], store);
             case "createQueue", "createTopic" ->
@@ -99,8 +98,8 @@ record StoringConnections(String channel, Outbox outbox) {
                 "DeliveryDelay",
                 0L));
         settings.put("Destination", fixed);
-settings.put("DisableMessageID", false);
-settings.put("DisableMessageTimestamp", false);
+        settings.put("DisableMessageID", false);
+        settings.put("DisableMessageTimestamp", false);
         return implement(MessageProducer.class, (method, arguments) -> {
             if (method.startsWith("set")) {
                 settings.put(method.substring(3), arguments[0]);

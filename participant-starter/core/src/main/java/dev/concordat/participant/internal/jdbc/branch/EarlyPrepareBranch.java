@@ -54,8 +54,8 @@ public final class EarlyPrepareBranch extends LocalBranch {
         Optional<OnePhaseCommit> onePhase = OnePhaseCommit.of(scope()).filter(state -> state.isLastWork(scope()));
         onePhase.ifPresent(transaction()::allowOnePhase);
         transaction().notifyBeforePrepare(scope());
-        boolean query = scope().branches().local().countsQueries()
-                && openBranch().isPreparedAfterOnlyReading(connection);
+        boolean query =
+                scope().branches().local().countsQueries() && openBranch().isPreparedAfterOnlyReading(connection);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
         if (onePhase.flatMap(OnePhaseCommit::result).isEmpty()) {
             recordVote(result);

@@ -103,6 +103,7 @@ public record Login(@Nullable String user, ConnectionSupplier connector) {
                         connection.setReadOnly(false);
                     }
                 })
-                .connector.get();
+                .connector
+                .get();
     }
 }
