@@ -6,8 +6,6 @@ package dev.concordat.coordinator.config;
  */
 public final class InvalidConfigurationException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     /**
      * Creates the exception.
      *

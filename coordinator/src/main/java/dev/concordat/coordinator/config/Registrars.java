@@ -47,8 +47,7 @@ final class Registrars {
         checkCredentials(type == DiscoveryProperties.Type.CONSUL);
         return switch (type) {
             case ZOOKEEPER -> zooKeeper(service);
-            case ETCD ->
-                new EtcdRegistrar(new Etcd(http(), properties.username(), password()), service);
+            case ETCD -> new EtcdRegistrar(new Etcd(http(), properties.username(), password()), service);
             case CONSUL -> new ConsulRegistrar(http(), service, token());
         };
     }

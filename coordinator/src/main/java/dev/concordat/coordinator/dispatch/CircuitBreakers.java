@@ -136,7 +136,6 @@ final class CircuitBreakers {
 
     /** A placeholder for the cause of a failed call. The breaker requires a throwable but does not inspect it. */
     private static final class NotReachedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
 
         NotReachedException() {
             super("not reached", null, false, false);

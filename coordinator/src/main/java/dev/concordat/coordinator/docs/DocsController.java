@@ -37,7 +37,8 @@ final class DocsController {
 
     @GetMapping(DocsRenderer.BASE_PATH + "{name}")
     ResponseEntity<byte[]> page(@PathVariable String name) {
-        return respond(docsRenderer.page(name), "/concordat/docs/runbook.md and /concordat/docs/problems.md are there.");
+        return respond(
+                docsRenderer.page(name), "/concordat/docs/runbook.md and /concordat/docs/problems.md are there.");
     }
 
     private ResponseEntity<byte[]> respond(Optional<DocsRenderer.Page> found, String hint) {

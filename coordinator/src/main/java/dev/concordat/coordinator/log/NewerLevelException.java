@@ -3,8 +3,6 @@ package dev.concordat.coordinator.log;
 /** The cluster uses a feature level that this version does not support, because an older version was started. */
 public final class NewerLevelException extends UnreadableLogException {
 
-    private static final long serialVersionUID = 1L;
-
     NewerLevelException(int level, String description) {
         super(
                 description + " is of feature level " + level + ", and this version supports levels up to "

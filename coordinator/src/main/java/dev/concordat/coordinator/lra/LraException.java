@@ -3,8 +3,6 @@ package dev.concordat.coordinator.lra;
 /** Rejects a request with a plain-text response. It has no stack trace, because it is not a fault. */
 final class LraException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     private final int status;
 
     private LraException(int status, String message) {

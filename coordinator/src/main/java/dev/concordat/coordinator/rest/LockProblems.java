@@ -23,7 +23,8 @@ final class LockProblems {
      * @throws ProblemException if the operation was refused
      */
     static List<Lock> locksOrThrow(Reply reply, LockViews views) {
-        if (reply instanceof Reply.Rejected(Rejection.AlreadyDecided decided)) {
+        if (reply instanceof Reply.Rejected rejected
+                && rejected.rejection() instanceof Rejection.AlreadyDecided decided) {
             throw decided(decided.transaction());
         }
         return switch (Rejections.expect(Reply.OfLocks.class, reply).result()) {

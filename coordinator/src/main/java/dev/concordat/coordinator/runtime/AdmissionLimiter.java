@@ -72,7 +72,6 @@ public final class AdmissionLimiter {
 
     /** The free permits, granted in FIFO order. The count can become negative when waiting requests resume. */
     private static final class Permits extends Semaphore {
-        private static final long serialVersionUID = 1L;
 
         Permits() {
             super(MAX_PERMITS, true);

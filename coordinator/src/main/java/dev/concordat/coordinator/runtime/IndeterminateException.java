@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndeterminateException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     public IndeterminateException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

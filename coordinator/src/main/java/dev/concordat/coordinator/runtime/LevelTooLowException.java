@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LevelTooLowException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     private LevelTooLowException(String message) {
         super(message);
     }

@@ -8,8 +8,6 @@ import java.time.Instant;
  */
 public final class RecentlyRestoredException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     /**
      * Creates the exception.
      *

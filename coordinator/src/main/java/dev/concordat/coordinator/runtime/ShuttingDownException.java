@@ -3,8 +3,6 @@ package dev.concordat.coordinator.runtime;
 /** This node ended a wait because it is shutting down. The request acquired nothing, and another node can serve it. */
 public final class ShuttingDownException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     ShuttingDownException() {
         super("this node is shutting down");
     }

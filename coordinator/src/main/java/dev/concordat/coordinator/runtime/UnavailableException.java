@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /** The log could not accept the command, which had and will have no effect. Retry on this or another node. */
 public final class UnavailableException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     public UnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

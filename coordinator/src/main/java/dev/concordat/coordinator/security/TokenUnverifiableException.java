@@ -3,8 +3,6 @@ package dev.concordat.coordinator.security;
 /** Thrown when a token cannot be verified at the moment. The request is rejected, and the caller may retry. */
 public final class TokenUnverifiableException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     /**
      * Creates the exception.
      *

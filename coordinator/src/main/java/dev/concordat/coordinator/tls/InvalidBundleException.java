@@ -3,8 +3,6 @@ package dev.concordat.coordinator.tls;
 /** Thrown when an SSL bundle is unusable. */
 public final class InvalidBundleException extends Exception {
 
-    private static final long serialVersionUID = 1L;
-
     private final String remedy;
 
     /**

@@ -6,8 +6,6 @@ package dev.concordat.coordinator.cli.client;
  */
 public final class ClientFailure extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     /** Creates the failure from two sentences without full stops: the problem and the fix. */
     public ClientFailure(String problem, String remedy) {
         super(Printable.of((problem + ". " + remedy + ".").replaceAll("\\s+", " ")));

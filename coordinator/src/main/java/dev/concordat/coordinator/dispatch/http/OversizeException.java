@@ -8,8 +8,6 @@ import java.io.IOException;
  */
 final class OversizeException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     OversizeException(int max) {
         super("the answer is larger than " + max + " bytes");
     }

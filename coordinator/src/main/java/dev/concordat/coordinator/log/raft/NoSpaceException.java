@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /** The leader rejects new work because it is low on disk space or memory. */
 final class NoSpaceException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     NoSpaceException(String explanation) {
         super(explanation);
     }

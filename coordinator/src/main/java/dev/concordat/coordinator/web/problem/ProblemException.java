@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /** Ends a request with a {@link Problem}. It has no stack trace, because it is a response and not a fault. */
 public final class ProblemException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     private final Problem problem;
     private final String detail;
     private final transient @Nullable TransactionId transaction;

@@ -145,7 +145,9 @@ class JmsIT {
     @Test
     void producerHasTheDefaultsOfJms() {
         work.both(() -> {
-            Boolean disabled = jms.execute(queue, (session, producer) -> producer.getDisableMessageID() || producer.getDisableMessageTimestamp());
+            Boolean disabled = jms.execute(
+                    queue,
+                    (session, producer) -> producer.getDisableMessageID() || producer.getDisableMessageTimestamp());
             assertThat(disabled).isFalse();
         });
     }

@@ -30,7 +30,9 @@ record TransactionRoutes(Transactions transactions, Faults faults) {
                 "/v1/transactions",
                 request ->
                         new Response(201, transactions.begin(Transactions.newId(), request.body(BeginRequest.class))));
-        router.add("GET", "/v1/transactions/*", request -> transactions.get(id(request)).view());
+        router.add("GET", "/v1/transactions/*", request -> transactions
+                .get(id(request))
+                .view());
         router.add(
                 "PUT",
                 "/v1/sagas/*",
