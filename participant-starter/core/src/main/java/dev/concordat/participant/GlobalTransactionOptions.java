@@ -199,16 +199,7 @@ public record GlobalTransactionOptions(
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
     public GlobalTransactionOptions withLocks(String... names) {
-        return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                extra().attachTo(noRollbackFor, dropped().without(DroppedOptions.LOCKS)),
-                tolerateLostCalls,
-                prepare,
-                List.of(names),
-                lockWait);
+        return with(extra(), List.of(names), DroppedOptions.LOCKS);
     }
 
     /** Returns a copy with the given longest wait for its locks. */
@@ -268,16 +259,14 @@ public record GlobalTransactionOptions(
     }
 
     private GlobalTransactionOptions with(ExtraOptions extra) {
+        return with(extra, locks, extra.names());
+    }
+
+    private GlobalTransactionOptions with(ExtraOptions extra, List<String> newLocks, List<String> setAgain) {
+        List<Class<? extends Throwable>> carrier =
+                extra.attachTo(noRollbackFor, dropped().without(setAgain));
         return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                extra.attachTo(noRollbackFor, dropped().without(extra.names())),
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait);
+                name, timeout, propagation, rollbackFor, carrier, tolerateLostCalls, prepare, newLocks, lockWait);
     }
 
     private ExtraOptions extra() {

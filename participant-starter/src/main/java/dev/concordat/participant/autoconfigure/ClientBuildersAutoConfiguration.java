@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.boot.NonRedirectingConnectorBuilder;
 import dev.concordat.participant.internal.boot.PropagatingRestClientCustomizer;
+import dev.concordat.participant.internal.support.BeanReplacer;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import org.springframework.beans.factory.ObjectProvider;
@@ -51,14 +52,9 @@ class ClientBuildersAutoConfiguration {
         @ConditionalOnMissingBean(name = "concordatRestTemplateBuilderBeans")
         static BeanPostProcessor concordatRestTemplateBuilderBeans(
                 ObjectProvider<PropagatingRestClientCustomizer> customizer) {
-            return new BeanPostProcessor() {
-                @Override
-                public Object postProcessAfterInitialization(Object bean, String name) {
-                    return bean.getClass() == RestTemplateBuilder.class
-                            ? ((RestTemplateBuilder) bean).additionalCustomizers(customizer.getObject())
-                            : bean;
-                }
-            };
+            return new BeanReplacer(bean -> bean.getClass() == RestTemplateBuilder.class
+                    ? ((RestTemplateBuilder) bean).additionalCustomizers(customizer.getObject())
+                    : bean);
         }
     }
 
@@ -81,15 +77,10 @@ class ClientBuildersAutoConfiguration {
 
         @Bean
         static BeanPostProcessor concordatSteadyConnectors() {
-            return new BeanPostProcessor() {
-                @Override
-                public Object postProcessAfterInitialization(Object bean, String name) {
-                    return bean instanceof ClientHttpConnectorBuilder<?> builder
-                                    && !(bean instanceof NonRedirectingConnectorBuilder)
-                            ? new NonRedirectingConnectorBuilder(builder)
-                            : bean;
-                }
-            };
+            return new BeanReplacer(bean -> bean instanceof ClientHttpConnectorBuilder<?> builder
+                            && !(bean instanceof NonRedirectingConnectorBuilder)
+                    ? new NonRedirectingConnectorBuilder(builder)
+                    : bean);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.boot.NonRedirectingFactoryBuilder;
+import dev.concordat.participant.internal.support.BeanReplacer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,14 +20,9 @@ class SteadyClientsAutoConfiguration {
 
     @Bean
     static BeanPostProcessor concordatSteadyRequestFactories() {
-        return new BeanPostProcessor() {
-            @Override
-            public Object postProcessAfterInitialization(Object bean, String name) {
-                return bean instanceof ClientHttpRequestFactoryBuilder<?> builder
-                                && !(bean instanceof NonRedirectingFactoryBuilder)
-                        ? new NonRedirectingFactoryBuilder(builder)
-                        : bean;
-            }
-        };
+        return new BeanReplacer(bean -> bean instanceof ClientHttpRequestFactoryBuilder<?> builder
+                        && !(bean instanceof NonRedirectingFactoryBuilder)
+                ? new NonRedirectingFactoryBuilder(builder)
+                : bean);
     }
 }

@@ -57,9 +57,8 @@ public final class LazyResults {
         if (type == null) {
             return false;
         }
-        if (TYPES.contains(type.getName()) || isLazy(type.getSuperclass())) {
-            return true;
-        }
-        return Stream.of(type.getInterfaces()).anyMatch(LazyResults::isLazy);
+        return TYPES.contains(type.getName())
+                || isLazy(type.getSuperclass())
+                || Stream.of(type.getInterfaces()).anyMatch(LazyResults::isLazy);
     }
 }

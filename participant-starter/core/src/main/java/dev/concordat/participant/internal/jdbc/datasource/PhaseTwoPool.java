@@ -151,7 +151,7 @@ public final class PhaseTwoPool implements AutoCloseable {
             if (applicationPool != null) {
                 applicationPool.close();
             }
-        } catch (SQLException e) {
+        } catch (Exception e) {
             LOG.warn("Could not close the application's pool", e);
         }
     }

@@ -66,9 +66,4 @@ final class AgroalPool implements ApplicationPool {
     public boolean isClosed() {
         return false;
     }
-
-    @Override
-    public void close() {
-        pool.close();
-    }
 }

@@ -27,7 +27,9 @@ public interface ApplicationPool {
     boolean isClosed();
 
     /** Closes the pool. */
-    void close() throws SQLException;
+    default void close() throws Exception {
+        ((AutoCloseable) pool()).close();
+    }
 
     /** Returns the age at which connections are replaced; zero if the pool has no such setting. */
     default Duration maxLifetime() {

@@ -68,9 +68,4 @@ final class DbcpPool implements ApplicationPool {
     public boolean isClosed() {
         return pool.isClosed();
     }
-
-    @Override
-    public void close() throws SQLException {
-        pool.close();
-    }
 }

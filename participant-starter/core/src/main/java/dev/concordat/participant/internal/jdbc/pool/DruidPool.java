@@ -59,9 +59,4 @@ final class DruidPool implements ApplicationPool {
     public boolean isClosed() {
         return pool.isClosed();
     }
-
-    @Override
-    public void close() {
-        pool.close();
-    }
 }

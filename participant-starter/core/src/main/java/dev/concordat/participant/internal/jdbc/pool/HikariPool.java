@@ -100,11 +100,6 @@ final class HikariPool implements ApplicationPool {
         return pool.isClosed();
     }
 
-    @Override
-    public void close() {
-        pool.close();
-    }
-
     /** Loaded only on HikariCP 7. */
     private static final class Hikari7 {
 
