@@ -8,7 +8,6 @@ import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,16 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class DeliveryWatch implements AppliedListener {
 
     private final AdmissionLimiter limiter;
-    private final long maxWait;
     private final Map<TransactionId, CompletableFuture<Decided>> completions = new ConcurrentHashMap<>();
 
     public DeliveryWatch(AdmissionLimiter limiter) {
-        this(limiter, AwaitHeader.LONGEST);
-    }
-
-    DeliveryWatch(AdmissionLimiter limiter, Duration maxWait) {
         this.limiter = limiter;
-        this.maxWait = maxWait.toNanos();
     }
 
     /**
@@ -46,7 +39,7 @@ public final class DeliveryWatch implements AppliedListener {
      * @param commit starts the commit; its exceptions are propagated
      */
     public PendingCall<Reply> watch(TransactionId id, Supplier<PendingCall<Reply>> commit) {
-        long deadline = System.nanoTime() + maxWait;
+        long deadline = System.nanoTime() + AwaitHeader.LONGEST.toNanos();
         // Register before the decision, because the participants may be faster than the caller's thread.
         CompletableFuture<Decided> completion = completions.computeIfAbsent(id, key -> new CompletableFuture<>());
         boolean started = false;

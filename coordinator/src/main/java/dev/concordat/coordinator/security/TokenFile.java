@@ -20,7 +20,7 @@ public final class TokenFile implements TokenAuthenticator {
 
     private final ReloadingFile<TokenList> tokens;
 
-    private TokenFile(Path file, LongSupplier nanos) {
+    TokenFile(Path file, LongSupplier nanos) {
         this.tokens = new ReloadingFile<>(
                 file,
                 MAX_BYTES,
@@ -39,11 +39,7 @@ public final class TokenFile implements TokenAuthenticator {
      * @throws IllegalArgumentException if it is unusable; the message is a clause with the reason, without any token
      */
     public static TokenFile open(Path file) {
-        return open(file, System::nanoTime);
-    }
-
-    static TokenFile open(Path file, LongSupplier nanos) {
-        return new TokenFile(file, nanos);
+        return new TokenFile(file, System::nanoTime);
     }
 
     @Override

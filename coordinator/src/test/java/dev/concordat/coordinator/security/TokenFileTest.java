@@ -39,7 +39,7 @@ class TokenFileTest {
 
     @Test
     void reloadsTokensAndAcceptsAnOldOneWhileItIsListed() throws IOException {
-        TokenFile tokens = TokenFile.open(file, nanos::get);
+        TokenFile tokens = new TokenFile(file, nanos::get);
         Files.writeString(file, "shop client " + OLD + "\nshop client " + NEW);
         assertThat(isIn(tokens, NEW)).isFalse();
 
@@ -55,7 +55,7 @@ class TokenFileTest {
 
     @Test
     void keepsThePreviousTokensWhileTheFileIsUnusable() throws IOException {
-        TokenFile tokens = TokenFile.open(file, nanos::get);
+        TokenFile tokens = new TokenFile(file, nanos::get);
 
         Files.writeString(file, "shop clie");
         pause();

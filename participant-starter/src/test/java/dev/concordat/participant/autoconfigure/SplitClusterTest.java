@@ -46,7 +46,7 @@ class SplitClusterTest {
     }
 
     private static CommitReply commit(CoordinatorClient client) {
-        return client.commit(ID, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(1));
+        return client.commit(ID, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(1), true, null);
     }
 
     @Test

@@ -92,7 +92,7 @@ class ConcordatAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     IncompleteCommits concordatIncompleteCommits() {
-        return new IncompleteCommits();
+        return new IncompleteCommits(System::nanoTime);
     }
 
     /** A repeated call must not begin a saga or wait for locks, and a saga must exist before it can hold them. */

@@ -57,15 +57,7 @@ public final class CoordinatorClient {
      * @param budget how long to wait for the decision once a coordinator has, or may have, accepted the request
      * @param timeLeft the time until the transaction's deadline; the call ends as soon as no coordinator can accept the
      *     request within it
-     */
-    public CommitReply commit(
-            TransactionId transaction, List<BranchRequest> branches, Duration budget, Duration timeLeft) {
-        return commit(transaction, branches, budget, timeLeft, true, null);
-    }
-
-    /**
-     * Requests the decision to commit. If {@code await} is false, the coordinator responds as soon as it has decided.
-     *
+     * @param await if false, the coordinator responds as soon as it has decided
      * @param finisherChannel the poll channel of this instance if it commits all branches itself, or null
      */
     public CommitReply commit(

@@ -23,12 +23,7 @@ public final class IncompleteCommits {
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final ExpiringCache<String, Boolean> warned;
 
-    /** Creates a reporter without listeners. */
-    public IncompleteCommits() {
-        this(System::nanoTime);
-    }
-
-    IncompleteCommits(LongSupplier nanoTime) {
+    public IncompleteCommits(LongSupplier nanoTime) {
         this.warned = new ExpiringCache<>(Integer.MAX_VALUE, INTERVAL, nanoTime);
     }
 

@@ -52,7 +52,7 @@ class BusyCommonPoolTest {
     @Test
     void decisionIsReceived() {
         try (StubCoordinator coordinator = new StubCoordinator()) {
-            CommitReply reply = clientOf(coordinator.url()).commit(TRANSACTION, List.of(), BUDGET, BUDGET);
+            CommitReply reply = clientOf(coordinator.url()).commit(TRANSACTION, List.of(), BUDGET, BUDGET, true, null);
 
             assertThat(reply).isInstanceOf(CommitReply.Committed.class);
         }
@@ -61,7 +61,7 @@ class BusyCommonPoolTest {
     @Test
     void connectionFailureIsDetected() {
         CommitReply reply = clientOf("http://127.0.0.1:" + Ports.free())
-                .commit(TRANSACTION, List.of(), BUDGET, Duration.ofSeconds(1));
+                .commit(TRANSACTION, List.of(), BUDGET, Duration.ofSeconds(1), true, null);
 
         assertThat(reply).isInstanceOf(CommitReply.NothingDecided.class);
     }

@@ -56,7 +56,8 @@ class CoordinatorClientTest {
 
     @Test
     void commitSendsItsBranchListAndOmitsAbsentFields() {
-        assertThat(client.commit(ID, List.of(new BranchRequest("1", "bank", "prepared", null)), BUDGET, BUDGET))
+        assertThat(client.commit(
+                        ID, List.of(new BranchRequest("1", "bank", "prepared", null)), BUDGET, BUDGET, true, null))
                 .isEqualTo(new CommitReply.Committed(true));
 
         assertThat(only().method()).isEqualTo("POST");
@@ -123,7 +124,7 @@ class CoordinatorClientTest {
 
     @Test
     void sendsNoTokenIfNoneIsConfigured() {
-        client(null).commit(ID, List.of(), BUDGET, BUDGET);
+        client(null).commit(ID, List.of(), BUDGET, BUDGET, true, null);
 
         assertThat(only().authorization()).isEqualTo("null");
     }
@@ -141,7 +142,8 @@ class CoordinatorClientTest {
         for (String body : List.of("", "<html>", "[]", "{}")) {
             coordinator.respondWith(request -> new Response(200, body));
 
-            assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isInstanceOf(CommitReply.Unknown.class);
+            assertThat(client.commit(ID, List.of(), BUDGET, BUDGET, true, null))
+                    .isInstanceOf(CommitReply.Unknown.class);
         }
     }
 

@@ -181,9 +181,9 @@ class CoordinatorTransportTest {
             CoordinatorClient client = TestClients.of(TestClients.settings(
                     List.of(URI.create(coordinator.url()), URI.create(leader.url())), null, LONGEST, LONGEST, LONGEST));
 
-            client.commit(TRANSACTION, List.of(), LONGEST, LONGEST);
-            client.commit(TRANSACTION, List.of(), LONGEST, LONGEST);
-            client.commit(TRANSACTION, List.of(), LONGEST, LONGEST);
+            client.commit(TRANSACTION, List.of(), LONGEST, LONGEST, true, null);
+            client.commit(TRANSACTION, List.of(), LONGEST, LONGEST, true, null);
+            client.commit(TRANSACTION, List.of(), LONGEST, LONGEST, true, null);
 
             assertThat(coordinator.requests()).hasSize(1);
             assertThat(leader.requests()).hasSize(2);
@@ -215,7 +215,7 @@ class CoordinatorTransportTest {
     }
 
     private CommitReply commit(Duration budget) {
-        return TestClients.of(settings(budget)).commit(TRANSACTION, List.of(), budget, budget);
+        return TestClients.of(settings(budget)).commit(TRANSACTION, List.of(), budget, budget, true, null);
     }
 
     private CoordinatorSettings settings(Duration budget) {

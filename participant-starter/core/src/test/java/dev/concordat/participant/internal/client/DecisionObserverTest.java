@@ -66,7 +66,8 @@ class DecisionObserverTest {
 
         String traceId = Objects.requireNonNull(
                 Observation.createNotStarted("business", registry).observe(() -> {
-                    assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isEqualTo(new CommitReply.Committed(true));
+                    assertThat(client.commit(ID, List.of(), BUDGET, BUDGET, true, null))
+                            .isEqualTo(new CommitReply.Committed(true));
                     client.abort(ID, "changed my mind", List.of(), BUDGET);
                     return Span.current().getSpanContext().getTraceId();
                 }));
@@ -78,7 +79,7 @@ class DecisionObserverTest {
 
     @Test
     void sendsNoTraceHeaderWithoutTracing() {
-        client.commit(ID, List.of(), BUDGET, BUDGET);
+        client.commit(ID, List.of(), BUDGET, BUDGET, true, null);
 
         assertThat(coordinator.requests())
                 .allSatisfy(request -> assertThat(request.traceparent()).isEqualTo("null"));
@@ -128,7 +129,7 @@ class DecisionObserverTest {
             throw new IllegalStateException("no room for another meter");
         });
 
-        assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isEqualTo(new CommitReply.Committed(true));
+        assertThat(client.commit(ID, List.of(), BUDGET, BUDGET, true, null)).isEqualTo(new CommitReply.Committed(true));
         assertThat(coordinator.requests()).as("asked once").hasSize(1);
     }
 
@@ -140,7 +141,7 @@ class DecisionObserverTest {
                 },
                 context -> {});
 
-        assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isEqualTo(new CommitReply.Committed(true));
+        assertThat(client.commit(ID, List.of(), BUDGET, BUDGET, true, null)).isEqualTo(new CommitReply.Committed(true));
     }
 
     @Test
@@ -148,7 +149,7 @@ class DecisionObserverTest {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
 
-        client.commit(ID, List.of(), BUDGET, BUDGET);
+        client.commit(ID, List.of(), BUDGET, BUDGET, true, null);
 
         assertThat(meters.get("concordat.decision")
                         .tags("asked", "commit", "answer", "committed")

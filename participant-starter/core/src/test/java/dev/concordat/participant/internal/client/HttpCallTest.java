@@ -83,7 +83,7 @@ class HttpCallTest {
     }
 
     private FutureTask<CommitReply> commit(CoordinatorClient client, Duration budget) {
-        return start(() -> client.commit(ID, List.of(), budget, budget));
+        return start(() -> client.commit(ID, List.of(), budget, budget, true, null));
     }
 
     private FutureTask<CommitReply> start(Callable<CommitReply> call) {
@@ -142,7 +142,8 @@ class HttpCallTest {
 
         node.close();
 
-        assertThat(client.commit(ID, List.of(), LONG, Duration.ZERO)).isInstanceOf(CommitReply.NothingDecided.class);
+        assertThat(client.commit(ID, List.of(), LONG, Duration.ZERO, true, null))
+                .isInstanceOf(CommitReply.NothingDecided.class);
     }
 
     @ParameterizedTest
@@ -262,7 +263,7 @@ class HttpCallTest {
     void reportsWhyTheProxyRefusedTheTunnel() throws Exception {
         ProxySelector.setDefault(new OwnProxy());
         FutureTask<CommitReply> commit =
-                start(() -> client(LONG, url(true)).commit(ID, List.of(), LONG, Duration.ZERO));
+                start(() -> client(LONG, url(true)).commit(ID, List.of(), LONG, Duration.ZERO, true, null));
 
         node.accept();
         node.readRequest();

@@ -47,7 +47,7 @@ class LeaderHintTest {
                             "i-1",
                             new LeaseRequest("http://localhost:1", null),
                             BUDGET);
-            client.commit(TRANSACTION, List.of(), BUDGET, BUDGET);
+            client.commit(TRANSACTION, List.of(), BUDGET, BUDGET, true, null);
 
             assertThat(follower.decisions()).isEmpty();
             assertThat(leader.decisions()).hasSize(1);

@@ -50,14 +50,14 @@ class OlderCoordinatorsTest {
 
     @Test
     void pendingVoteGetsTwoThirdsOfTheTime() {
-        client.commit(ID, List.of(VOTED, HELD), Duration.ofSeconds(9), Duration.ofSeconds(9));
+        client.commit(ID, List.of(VOTED, HELD), Duration.ofSeconds(9), Duration.ofSeconds(9), true, null);
 
         assertThat(bodies().get(0)).containsPattern("\"[a-zA-Z]*imeout[a-zA-Z]*\":(\"PT6S\"|6000|6\\.0*)");
     }
 
     @Test
     void completeVotesSendNoVotingTimeout() {
-        client.commit(ID, List.of(VOTED), Duration.ofSeconds(9), Duration.ofSeconds(9));
+        client.commit(ID, List.of(VOTED), Duration.ofSeconds(9), Duration.ofSeconds(9), true, null);
 
         assertThat(bodies().get(0)).doesNotContain("imeout");
     }
@@ -66,7 +66,7 @@ class OlderCoordinatorsTest {
     void commitRejectedForTheInstanceFieldDecidedNothing() {
         coordinator.respondWith(request -> UNKNOWN_FIELD);
 
-        assertThat(client.commit(ID, List.of(VOTED, HELD), BUDGET, BUDGET))
+        assertThat(client.commit(ID, List.of(VOTED, HELD), BUDGET, BUDGET, true, null))
                 .isInstanceOfSatisfying(CommitReply.NothingDecided.class, nothing -> assertThat(nothing.detail())
                         .contains("upgrade them before the services"));
     }
@@ -74,13 +74,16 @@ class OlderCoordinatorsTest {
     @Test
     void otherRejectionIsNotMistakenForAnOlderCoordinator() {
         coordinator.respondWith(request -> UNKNOWN_FIELD);
-        assertThat(detail(client.commit(ID, List.of(VOTED), BUDGET, BUDGET))).doesNotContain("upgrade them");
+        assertThat(detail(client.commit(ID, List.of(VOTED), BUDGET, BUDGET, true, null)))
+                .doesNotContain("upgrade them");
 
         coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
-        assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT))).doesNotContain("upgrade them");
+        assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT, true, null)))
+                .doesNotContain("upgrade them");
 
         coordinator.respondWith(request -> new Response(409, "{\"detail\":\"instance\"}"));
-        assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT))).doesNotContain("upgrade them");
+        assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT, true, null)))
+                .doesNotContain("upgrade them");
     }
 
     private static String detail(CommitReply reply) {
@@ -131,7 +134,7 @@ class OlderCoordinatorsTest {
 
     @Test
     void urlMayEndWithASlash() {
-        client("/").commit(ID, List.of(VOTED), BUDGET, BUDGET);
+        client("/").commit(ID, List.of(VOTED), BUDGET, BUDGET, true, null);
 
         assertThat(coordinator.requests().get(0).path()).isEqualTo("/v1/transactions/" + ID + "/commit");
     }

@@ -63,7 +63,8 @@ class SingleAddressFailoverTest {
 
     private static void assertCommits(CoordinatorClient client) {
         for (int i = 0; i < 5; i++) {
-            assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isInstanceOf(CommitReply.Committed.class);
+            assertThat(client.commit(ID, List.of(), BUDGET, BUDGET, true, null))
+                    .isInstanceOf(CommitReply.Committed.class);
         }
     }
 

@@ -25,7 +25,7 @@ final class Initiators {
     }
 
     static Initiator of(Clusters clusters, InitiatorSettings settings) {
-        return new Initiator(clusters, settings, new IncompleteCommits(), () -> OwnBranches.NONE);
+        return new Initiator(clusters, settings, new IncompleteCommits(System::nanoTime), () -> OwnBranches.NONE);
     }
 
     static BranchScope begin(Initiator initiator, GlobalTransactionOptions options) {

@@ -72,7 +72,7 @@ final class Committers implements AutoCloseable {
                 random.nextBytes(bytes);
                 TransactionId id = TransactionId.of(System.currentTimeMillis(), bytes);
                 long start = System.nanoTime();
-                CommitReply reply = coordinators.commit(id, branches, BUDGET, BUDGET);
+                CommitReply reply = coordinators.commit(id, branches, BUDGET, BUDGET, true, null);
                 calls.add(new Call(
                         client,
                         id,
