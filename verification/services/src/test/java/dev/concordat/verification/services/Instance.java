@@ -99,7 +99,10 @@ final class Instance implements AutoCloseable {
 
     @Override
     public void close() {
-        context.close();
-        Pool.close(pool);
+        try {
+            Background.await("the shutdown", Background.run(context::close));
+        } finally {
+            Pool.close(pool);
+        }
     }
 }

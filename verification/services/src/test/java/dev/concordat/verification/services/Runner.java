@@ -23,7 +23,11 @@ final class Runner implements AutoCloseable {
             commits += new Trial(deployment, example.plan()).run() ? 1 : 0;
             return Optional.empty();
         } catch (IOException | SQLException | RuntimeException | Violation e) {
-            deployment = null;
+            try {
+                close();
+            } catch (IllegalStateException notClosed) {
+                e.addSuppressed(notClosed);
+            }
             return Optional.of(e instanceof Violation violation ? violation : new Violation(rule, e.toString(), e));
         }
     }
