@@ -77,7 +77,7 @@ final class DocsRenderer {
     }
 
     private Page render(Node document, String name) {
-        document.accept(new LinkRewriter(name, this::exists));
+        document.accept(new LinkRewriter(name, linked -> text(linked).isPresent()));
         Node first = document.getFirstChild();
         return new Page(first == null ? name : plain.render(first).strip(), html.render(document));
     }
@@ -106,10 +106,6 @@ final class DocsRenderer {
 
     private Optional<Node> read(String name) {
         return text(name).map(parser::parse);
-    }
-
-    private boolean exists(String name) {
-        return text(name).isPresent();
     }
 
     private Optional<String> text(String name) {

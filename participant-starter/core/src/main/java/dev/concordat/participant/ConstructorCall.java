@@ -33,9 +33,10 @@ record ConstructorCall(
         long rules = taken(original, rollbackFor, noRollbackFor);
         boolean sameName = original.name() == name;
         boolean samePropagation = original.propagation() == propagation;
-        return rules > 0 && taken(original, locks) > 0
-                ? sameName || rules == 2
-                : sameName && samePropagation && (name != null || rules == 2);
+        if (rules > 0 && taken(original, locks) > 0) {
+            return sameName || rules == 2;
+        }
+        return sameName && samePropagation && (name != null || rules == 2);
     }
 
     /** Returns the options of all sources of the arguments that the result lacks. */

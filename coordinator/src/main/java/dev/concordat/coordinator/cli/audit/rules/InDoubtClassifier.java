@@ -41,7 +41,9 @@ final class InDoubtClassifier {
 
     private static Finding unknown(PreparedBranch branch) {
         Duration remaining = branch.timeout().minus(branch.age());
-        String timing = remaining.isNegative() ? "at its next query" : "at its query in about " + text(remaining);
+        String timing = remaining.isNegative()
+                ? "at its next query"
+                : "at its query in about " + Math.max(1, remaining.toSeconds()) + " s";
         return waiting(
                 Rule.IN_DOUBT_UNKNOWN,
                 branch,
@@ -127,9 +129,5 @@ final class InDoubtClassifier {
                     + branch.tcc().lastError();
         }
         return branch.tables().isEmpty() ? "" : "; it holds locks on " + String.join(", ", branch.tables());
-    }
-
-    private static String text(Duration duration) {
-        return Math.max(1, duration.toSeconds()) + " s";
     }
 }

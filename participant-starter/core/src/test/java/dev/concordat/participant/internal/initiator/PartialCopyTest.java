@@ -14,6 +14,7 @@ import dev.concordat.protocol.PrepareMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -83,7 +84,8 @@ class PartialCopyTest {
     @Test
     void rulesOfSharedDefaultsDoNotHideTheOriginal() {
         GlobalTransactionOptions shared = GlobalTransactionOptions.DEFAULTS.withLockWait(Duration.ZERO);
-        String name = keyed.withPropagation(Propagation.SUPPORTS).name();
+        String name = Objects.requireNonNull(
+                keyed.withPropagation(Propagation.SUPPORTS).name());
 
         assertThatThrownBy(() -> execute(options(name, shared.rollbackFor()), false))
                 .hasMessageContaining("[idempotencyKey]");

@@ -55,7 +55,7 @@ public final class JdbcFencingTokens implements FencingTokens {
 
     @Override
     public void check(String name, long token) {
-        String key = hash(new LockName(name));
+        String key = HexFormat.of().formatHex(Sha256.of(new LockName(name).value()));
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
             if (connection.getAutoCommit() || !TransactionSynchronizationManager.isActualTransactionActive()) {
                 throw new IllegalTransactionStateException(
@@ -98,9 +98,5 @@ public final class JdbcFencingTokens implements FencingTokens {
             throw new StaleTokenException(name, token, highest);
         }
         return raise(key, token);
-    }
-
-    private static String hash(LockName name) {
-        return HexFormat.of().formatHex(Sha256.of(name.value()));
     }
 }
