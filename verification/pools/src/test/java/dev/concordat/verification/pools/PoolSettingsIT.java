@@ -49,7 +49,7 @@ class PoolSettingsIT {
     /** Agroal's user is fixed. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "AGROAL")
-    void newConnectionsFollowRotatedCredentialsAndTheFormerLoginRemains(Pool kind) throws SQLException {
+    void newConnectionsFollowRotatedCredentialsAndTheFormerLoginRemains(Pool kind) throws Exception {
         String next = database.user() + "_next";
         MySqlServer.shared()
                 .execute(
