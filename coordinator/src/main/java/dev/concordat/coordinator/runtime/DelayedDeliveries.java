@@ -133,9 +133,10 @@ public final class DelayedDeliveries {
 
     /** Removes and returns all held deliveries once the oldest is due. */
     public synchronized List<Effect> takeDue(long now) {
-        if (now < dueAt) {
-            return List.of();
-        }
+        return now < dueAt ? List.of() : drain();
+    }
+
+    private List<Effect> drain() {
         List<Effect> due = new ArrayList<>();
         held.values().forEach(due::addAll);
         clear();
