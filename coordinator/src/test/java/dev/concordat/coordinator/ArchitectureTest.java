@@ -345,6 +345,7 @@ class ArchitectureTest {
                     "ClusterClock",
                     "LogStartException",
                     "BackupRestorer",
+                    "DurableFiles",
                     "NoRatisMetrics")))
             .should()
             .notBePublic()

@@ -2,16 +2,12 @@ package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LogObserver;
+import dev.concordat.coordinator.log.raft.DurableFiles;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -58,22 +54,14 @@ final class FeatureLevelFile implements LogObserver {
     public void onApplied(long index, List<Effect> effects, CoordinatorState after) {
         int level = after.nodes().level();
         if (storedLevel.getAndSet(level) != level) {
-            Thread.ofVirtual().name("level-file").start(() -> write(level));
+            Thread.ofVirtual().name("level-file").start(this::write);
         }
     }
 
-    private synchronized void write(int level) {
+    private synchronized void write() {
         try {
-            Path temporary = file.resolveSibling(NAME + ".tmp");
-            try (FileChannel out = FileChannel.open(
-                    temporary,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.TRUNCATE_EXISTING)) {
-                out.write(ByteBuffer.wrap(Integer.toString(level).getBytes(StandardCharsets.US_ASCII)));
-                out.force(true);
-            }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            // Writers can overtake each other, so each writes the latest level.
+            DurableFiles.writeString(file, storedLevel.toString());
         } catch (IOException e) {
             LOGGER.atWarn()
                     .setCause(e)

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.ToIntBiFunction;
 import picocli.CommandLine;
 
 /**
@@ -46,11 +47,6 @@ public final class Audit {
                 new CommandLine(new AuditArguments.ForAudit()),
                 new CommandLine(new AuditArguments.ForLost()),
                 new CommandLine(new AuditArguments.ForDrained()));
-    }
-
-    /** The body of a command, which returns the exit code. */
-    private interface CommandBody {
-        int run(AuditOptions auditOptions, Secrets secrets);
     }
 
     /**
@@ -147,12 +143,12 @@ public final class Audit {
             AuditArguments command,
             Map<String, String> environment,
             PrintStream err,
-            CommandBody body) {
+            ToIntBiFunction<AuditOptions, Secrets> body) {
         try {
             AuditOptions auditOptions = AuditOptions.parse(arguments, command);
             Secrets secrets = Secrets.of(environment, auditOptions.tokenFile());
             secrets.warnIfUnencrypted(auditOptions.coordinators(), err);
-            return body.run(auditOptions, secrets);
+            return body.applyAsInt(auditOptions, secrets);
         } catch (ClientFailure failure) {
             err.println(errorPrefix + failure.getMessage());
             return EXIT_QUERY_FAILED;

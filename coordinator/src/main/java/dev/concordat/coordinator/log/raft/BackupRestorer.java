@@ -9,19 +9,17 @@ import dev.concordat.coordinator.transaction.LogTime;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -77,9 +75,8 @@ public final class BackupRestorer {
             requireEmpty();
             BackupCodec.Backup content = read(backup);
             requireCompatible(content, cluster, generation, lostUntil);
-            byte[] fingerprint = fingerprint(backup).getBytes(StandardCharsets.US_ASCII);
-            DurableFiles.write(marker, out -> out.write(fingerprint));
-            delete(stagingDir);
+            DurableFiles.writeString(marker, fingerprint(backup));
+            FileUtils.deleteFully(stagingDir);
             write(content.state().restoredFromBackup(lostUntil));
             new NodeIdentity(options).check();
             Files.move(stagingDir, options.raftDir(), StandardCopyOption.ATOMIC_MOVE);
@@ -182,19 +179,9 @@ public final class BackupRestorer {
         }
     }
 
-    private static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> paths = Files.walk(directory)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
-    }
-
     /** Identifies a backup by its last bytes, which are the digest of its content. */
     private static String fingerprint(Path backup) throws IOException {
-        byte[] bytes = Files.readAllBytes(Objects.requireNonNull(backup));
+        byte[] bytes = Files.readAllBytes(backup);
         byte[] digest = Arrays.copyOfRange(bytes, Math.max(0, bytes.length - 32), bytes.length);
         return HexFormat.of().formatHex(digest);
     }

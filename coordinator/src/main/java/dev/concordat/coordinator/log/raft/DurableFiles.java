@@ -1,51 +1,36 @@
 package dev.concordat.coordinator.log.raft;
 
 import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.AsynchronousFileChannel;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
+import org.apache.ratis.util.AtomicFileOutputStream;
+import org.apache.ratis.util.function.CheckedConsumer;
 
 /** Writes files atomically and durably: after a power cut, a file is either unchanged or complete. */
-final class DurableFiles {
+public final class DurableFiles {
 
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    /** Writes the content of a file. */
-    @FunctionalInterface
-    interface Content {
-        void writeTo(OutputStream out) throws IOException;
-    }
-
     private DurableFiles() {}
 
-    /** Writes a temporary file, syncs it, renames it, and syncs the directory, without which the rename may be lost. */
-    static void write(Path file, Content content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-            BufferedOutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES);
-            content.writeTo(buffered);
-            buffered.flush();
-            out.getFD().sync();
-        } catch (IOException | RuntimeException e) {
-            discard(temporary, e);
-            throw e;
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    public static void writeString(Path file, String text) throws IOException {
+        write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Deletes the temporary file, because a full disk needs the space. */
-    private static void discard(Path temporary, Exception cause) {
+    /** Replaces the file. A failed write leaves no temporary file, because a full disk needs the space. */
+    static void write(Path file, CheckedConsumer<OutputStream, IOException> content) throws IOException {
+        AtomicFileOutputStream out = new AtomicFileOutputStream(file.toFile());
         try {
-            Files.deleteIfExists(temporary);
-        } catch (IOException e) {
-            cause.addSuppressed(e);
+            BufferedOutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES);
+            content.accept(buffered);
+            buffered.flush();
+            out.close();
+        } finally {
+            out.abort();
         }
     }
 

@@ -1,10 +1,8 @@
 package dev.concordat.coordinator.log.raft;
 
 import java.io.IOException;
-import java.io.Reader;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -161,9 +159,7 @@ final class NodeIdentity {
 
     private Properties read() throws IOException {
         Properties properties = new Properties();
-        try (Reader reader = new StringReader(Files.readString(file))) {
-            properties.load(reader);
-        }
+        properties.load(new StringReader(Files.readString(file)));
         return properties;
     }
 
@@ -175,6 +171,6 @@ final class NodeIdentity {
         properties.setProperty(MEMBER, Boolean.toString(member));
         StringWriter text = new StringWriter();
         properties.store(text, "Written by the coordinator; belongs to the log beside it.");
-        DurableFiles.write(file, out -> out.write(text.toString().getBytes(StandardCharsets.UTF_8)));
+        DurableFiles.writeString(file, text.toString());
     }
 }

@@ -17,6 +17,7 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.function.CheckedBiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,13 +79,8 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
         transferToFirstEligible(status, RaftAdminClient::hasFreeSpace);
     }
 
-    /** Decides whether a follower may become the leader. */
-    @FunctionalInterface
-    private interface CandidateFilter {
-        boolean isEligible(RaftAdminClient admin, RaftPeer follower) throws IOException;
-    }
-
-    private void transferToFirstEligible(LogStatus status, CandidateFilter filter) {
+    private void transferToFirstEligible(
+            LogStatus status, CheckedBiFunction<RaftAdminClient, RaftPeer, Boolean, IOException> isEligible) {
         @Nullable RaftPeer self = division.getRaftConf().getPeer(division.getId());
         if (self == null || status.role() != LogStatus.RaftRole.LEADER) {
             return;
@@ -99,7 +95,7 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
         try (RaftAdminClient admin =
                 new RaftAdminClient(division.getGroup().getGroupId(), transport, TRANSFER_TIMEOUT)) {
             for (RaftPeer follower : followers) {
-                if (filter.isEligible(admin, follower)) {
+                if (isEligible.apply(admin, follower)) {
                     admin.transferLeadership(self, follower.getId().toString(), TRANSFER_TIMEOUT);
                     LOGGER.atInfo().addKeyValue("to", follower.getId()).log("Leadership transferred");
                     return;

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,18 +65,12 @@ final class SnapshotWriter {
         }
     }
 
-    /** Loads a snapshot received from the leader. */
-    @FunctionalInterface
-    interface Loader {
-        void run() throws IOException;
-    }
-
     /**
      * Loads a newer snapshot that was installed in a new directory, and discards any unpublished one. Waits for a write
      * in progress and blocks new writes until the newer state is loaded, because Ratis rejects a snapshot that is older
      * than its current one.
      */
-    void install(Loader loader) throws IOException {
+    void install(CheckedRunnable<IOException> loader) throws IOException {
         writeLock.lock();
         try {
             unpublished = null;
