@@ -43,15 +43,18 @@ final class LoadedNode implements AutoCloseable {
         LongSummaryStatistics millis = new LongSummaryStatistics();
         do {
             long start = System.nanoTime();
-            assertThat(send(
-                            "POST",
-                            "/v1/transactions/" + NodeProcess.identifier() + "/commit",
-                            "{'branches':[{'branch':'1','participant':'p','vote':'read-only'}]}"))
-                    .startsWith("200");
+            assertThat(commit()).startsWith("200");
             millis.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         } while (!stopping);
         return millis;
+    }
+
+    String commit() {
+        return send(
+                "POST",
+                "/v1/transactions/" + NodeProcess.identifier() + "/commit",
+                "{'branches':[{'branch':'1','participant':'p','vote':'read-only'}]}");
     }
 
     /** Sends JSON with single quotes, and returns the status and the body. */

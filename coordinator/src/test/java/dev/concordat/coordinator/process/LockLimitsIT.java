@@ -123,19 +123,47 @@ class LockLimitsIT {
     @Tag("exhaustive")
     void smallHeapRejectsFurtherWaitersAndStillGrantsFreeLocks() throws Exception {
         try (LoadedNode node = new LoadedNode(directory, "256m")) {
-            node.sendAll(4, 1, i -> timed(node, "busy" + i, "1h", "0s"));
-            List<CompletableFuture<String>> waiters = request(node, ids(4_096), i -> List.of("busy" + i % 4));
+            assertThat(rejectedWaiters(node, 64))
+                    .isNotEmpty()
+                    .allMatch(
+                            response -> response.startsWith("503") && response.contains("requests for locks are open"));
+            assertThat(timed(node, "free", "1s", "1s")).startsWith("200");
+        }
+    }
+
+    /** The buffers of the burst can make memory low until the next collection, so commits may be rejected meanwhile. */
+    @Test
+    @Tag("exhaustive")
+    void smallHeapRecoversFromABurstOfWaiters() throws Exception {
+        try (LoadedNode node = new LoadedNode(directory, "256m")) {
+            node.stopCommits();
+
+            assertThat(rejectedWaiters(node, 4_096))
+                    .allMatch(response -> response.startsWith("503"))
+                    .anyMatch(response -> response.contains("-Xmx"));
+            Awaitility.await().atMost(LIMIT).untilAsserted(() -> {
+                assertThat(node.commit()).startsWith("200");
+                assertThat(timed(node, "free", "1s", "1s")).startsWith("200");
+            });
+        }
+    }
+
+    /** Sends 4,096 requests for held locks, and returns the responses of those that do not wait. */
+    private static List<String> rejectedWaiters(LoadedNode node, int atOnce) {
+        node.sendAll(4, 1, i -> timed(node, "busy" + i, "1h", "0s"));
+        List<CompletableFuture<String>> waiters = new ArrayList<>();
+        while (waiters.size() < 4_096) {
+            waiters.addAll(request(node, ids(atOnce), i -> List.of("busy" + i % 4)));
             Awaitility.await()
                     .atMost(LIMIT)
                     .until(() ->
                             waiters.stream().filter(waiter -> !waiter.isDone()).count()
                                     == node.process.metric("concordat_locks_waiting"));
-
-            assertThat(waiters.stream().filter(CompletableFuture::isDone).map(CompletableFuture::join))
-                    .allMatch(response -> response.startsWith("503"))
-                    .anyMatch(response -> response.contains("-Xmx"));
-            assertThat(timed(node, "free", "1s", "1s")).startsWith("200");
         }
+        return waiters.stream()
+                .filter(CompletableFuture::isDone)
+                .map(CompletableFuture::join)
+                .toList();
     }
 
     private static List<CompletableFuture<String>> queue(
