@@ -30,8 +30,9 @@ record MySqlTraits(
     private static final String MODIFIERS = "\\s*+(?:(?:low_priority|high_priority|delayed|quick|ignore)\\s++)*+";
 
     private static final Pattern COMMAND = pattern("(commit|begin(?=(?:\\s+work)?$)|start\\s+transaction"
-            + "|rollback(?!\\s+(?:work\\s+)?to\\b)|xa\\s+(?!recover)\\w+"
-            + "|set\\s+(?:session\\s+|local\\s+|@@(?:session\\.|local\\.)?)?autocommit)\\b");
+            + "|rollback(?!\\s+(?:work\\s+)?to\\b)|xa\\s+(?!recover)\\w+)\\b");
+    private static final Pattern SETS_AUTOCOMMIT =
+            pattern("set\\b(?:.*,)?\\s*+(?:(?:@@)?(?:session|local)\\b|@@)?[\\s.`]*+autocommit[\\s`]*+:?=");
     private static final Pattern ROLLBACK_TO_SAVEPOINT = pattern("rollback\\s+(?:work\\s+)?to\\b");
     private static final Pattern SETS_SESSION = pattern("(?:set\\b(?!\\s+(?:transaction|statement)\\b)|use\\b)");
     private static final Pattern SETS_TRANSACTION = pattern("set\\s+transaction\\b");
@@ -59,6 +60,7 @@ record MySqlTraits(
                 matches(statements, COMMAND)
                         .map(match -> match.group(1).toUpperCase(Locale.ROOT))
                         .findFirst()
+                        .or(() -> matches(statements, SETS_AUTOCOMMIT).findAny().map(match -> "SET AUTOCOMMIT"))
                         .orElse(null),
                 matches(statements, ROLLBACK_TO_SAVEPOINT).findAny().isPresent(),
                 matches(statements, SETS_SESSION).findAny().isPresent(),

@@ -18,6 +18,9 @@ class MySqlTraitsTest {
                 "select 1; start transaction",
                 "/*!50000 xa prepare 'a' */",
                 "SET @@session.autocommit=1",
+                "set local autocommit = on",
+                "SET @x = 1, autocommit = 0",
+                "set names utf8mb4,session `autocommit` := 0, @x = 1",
                 "rollback work"
             })
     void findsCommandsThatEndATransaction(String sql) {
@@ -35,6 +38,9 @@ class MySqlTraitsTest {
                 "begin not atomic select 1; end",
                 "xa recover",
                 "update commits set begin = 1",
+                "update settings set a = 1, autocommit = 0",
+                "set @autocommit = 1, @saved = @@autocommit",
+                "set global autocommit = 1",
                 "",
                 "select 'open"
             })
