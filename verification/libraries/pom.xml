@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-verification-libraries</artifactId>
   <name>Concordat :: verification :: libraries</name>
-  <description>Tests the starter with job, audit and infrastructure libraries</description>
+  <description>Tests the starter with job, audit, retry and infrastructure libraries</description>
 
   <properties>
     <!-- Envers must have the version of Hibernate. -->
@@ -127,6 +127,34 @@
     <dependency>
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-timelimiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-retry</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <version>2.0.13</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.failsafe</groupId>
+      <artifactId>failsafe</artifactId>
+      <version>3.3.2</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jooq</groupId>
+      <artifactId>jooq</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jdbi</groupId>
+      <artifactId>jdbi3-core</artifactId>
+      <version>3.55.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,0 +1,113 @@
+package dev.concordat.verification.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Named.named;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.failsafe.Failsafe;
+import io.github.resilience4j.retry.Retry;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.Jdbi;
+import org.jooq.DSLContext;
+import org.jooq.SQLDialect;
+import org.jooq.impl.DSL;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.core.retry.RetryTemplate;
+
+/** The starter recognizes retry libraries and transaction callbacks by their stack frames, which an upgrade can rename. */
+class RetryLibrariesIT extends ShopFixture {
+
+    private static final String INSERT = "insert into note values (?)";
+
+    private final AtomicInteger attempts = new AtomicInteger();
+
+    static Stream<Named<Consumer<Runnable>>> retryLibraries() {
+        return Stream.of(
+                named("Spring Framework", work -> new RetryTemplate().invoke(work)),
+                named("Spring Retry", work -> org.springframework.retry.support.RetryTemplate.defaultInstance()
+                        .execute(context -> {
+                            work.run();
+                            return true;
+                        })),
+                named("Resilience4j", work -> Retry.ofDefaults("notes").executeRunnable(work)),
+                named("Failsafe", work -> Failsafe.with(dev.failsafe.RetryPolicy.ofDefaults())
+                        .run(work::run)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("retryLibraries")
+    void retryOfALibraryReplacesTheFailedAttempt(Consumer<Runnable> library) {
+        commit(() -> library.accept(this::springAttempt));
+
+        assertOnlyCommitted(NOTES);
+    }
+
+    @Test
+    void repeatWithoutALibraryAborts() {
+        assertFallbackAborts(Runnable::run, this::springAttempt, this::springAttempt);
+    }
+
+    @Test
+    void onlyTheSameJooqCallbackIsARetry() {
+        DSLContext jooq = DSL.using(dataSource, SQLDialect.POSTGRES);
+
+        assertOnlyTheSameCallbackIsARetry(first -> {
+            if (first) {
+                jooq.transaction(local -> attempt(id -> local.dsl().execute(INSERT, id)));
+            } else {
+                jooq.transaction(local -> local.dsl().execute(INSERT, committed));
+            }
+        });
+    }
+
+    @Test
+    void onlyTheSameJdbiCallbackIsARetry() {
+        Jdbi jdbi = Jdbi.create(dataSource);
+
+        assertOnlyTheSameCallbackIsARetry(first -> {
+            if (first) {
+                jdbi.useTransaction(handle -> attempt(id -> handle.execute(INSERT, id)));
+            } else {
+                jdbi.useTransaction(handle -> handle.execute(INSERT, committed));
+            }
+        });
+    }
+
+    /** The argument of {@code callbacks} chooses between two callbacks of one method, of which the first fails once. */
+    private void assertOnlyTheSameCallbackIsARetry(Consumer<Boolean> callbacks) {
+        Consumer<Runnable> library = Retry.ofDefaults("notes")::executeRunnable;
+        assertFallbackAborts(library, () -> callbacks.accept(true), () -> callbacks.accept(false));
+
+        attempts.set(0);
+        commit(() -> library.accept(() -> callbacks.accept(true)));
+        assertOnlyCommitted(NOTES);
+    }
+
+    private void assertFallbackAborts(Consumer<Runnable> library, Runnable failing, Runnable fallback) {
+        assertThatThrownBy(() -> commit(() -> library.accept(() -> {
+                    assertThatThrownBy(failing::run).hasMessage("first attempt");
+                    fallback.run();
+                })))
+                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, abort -> assertThat(abort.reason())
+                        .isEqualTo("rolled-back"));
+        assertThat(column(NOTES)).doesNotContain(aborted, committed);
+    }
+
+    private void springAttempt() {
+        local.executeWithoutResult(status -> attempt(id -> jdbc.update(INSERT, id)));
+    }
+
+    private void attempt(Consumer<String> insert) {
+        if (attempts.incrementAndGet() == 1) {
+            insert.accept(aborted);
+            throw new IllegalStateException("first attempt");
+        }
+        insert.accept(committed);
+    }
+}
