@@ -19,6 +19,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.SizeInBytes;
 
@@ -49,7 +50,7 @@ public final class BackupRestorer {
      * @throws LogStartException with the remedy
      */
     public void requireFinished() {
-        if (Files.exists(marker) && !Files.exists(options.raftDir()) && !hasParticipated()) {
+        if (wasInterrupted()) {
             throw new LogStartException("a restore into " + options.dataDir() + " was interrupted. Start again with the"
                     + " same concordat.restore.from, or empty the directory.");
         }
@@ -91,16 +92,21 @@ public final class BackupRestorer {
     }
 
     private void requireEmpty() throws IOException {
-        boolean interrupted = Files.exists(marker) && !Files.exists(options.raftDir()) && !hasParticipated();
         try (Stream<Path> files = Files.list(options.dataDir())) {
             boolean empty = files.map(path -> path.getFileName().toString())
                     .allMatch(name -> name.equals("node.lock") || NodeIdentity.belongsToVolume(name));
-            if (!empty && !interrupted) {
+            if (!empty && !wasInterrupted()) {
                 throw new LogStartException(options.dataDir()
                         + " is not empty, and concordat.restore.from creates a new cluster. Remove that property to"
                         + " start with the existing data, or use an empty directory.");
             }
         }
+    }
+
+    private boolean wasInterrupted() {
+        boolean begun = Files.exists(marker)
+                || AtomicFileOutputStream.getTemporaryFile(marker.toFile()).exists();
+        return begun && !Files.exists(options.raftDir()) && !hasParticipated();
     }
 
     private boolean hasParticipated() {

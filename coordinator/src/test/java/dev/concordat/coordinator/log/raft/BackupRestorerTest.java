@@ -126,6 +126,16 @@ class BackupRestorerTest {
     }
 
     @Test
+    void restoreThatCrashedWhileWritingItsMarkerCountsAsInterrupted() throws IOException {
+        Files.createFile(file("restored.from.tmp"));
+        assertThatThrownBy(() -> restoration().requireFinished()).hasMessageContaining("was interrupted");
+
+        restoration().run(backup, cluster.id, 2, LOST_UNTIL);
+
+        assertThat(restoration().isRestoredFrom(backup)).isTrue();
+    }
+
+    @Test
     void restoresIntoTheRootOfAFreshVolume() throws IOException {
         Files.createDirectory(file("lost+found"));
         Files.createDirectory(file(".snapshot"));
