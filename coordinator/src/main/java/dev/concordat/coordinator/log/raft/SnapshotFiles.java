@@ -14,9 +14,11 @@ import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,20 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
 
     /** Whether the last lookup found no snapshot. */
     private volatile boolean noSnapshot;
+
+    /** Deletes the snapshots that a crash left half written, which Ratis would keep forever. */
+    @Override
+    public void init(RaftStorage storage) throws IOException {
+        super.init(storage);
+        // A copy of the data directory may lack its empty directories.
+        Path directory = Files.createDirectories(
+                storage.getStorageDir().getStateMachineDir().toPath());
+        try (var partial = Files.newDirectoryStream(directory, "snapshot.*" + AtomicFileOutputStream.TMP_EXTENSION)) {
+            for (Path file : partial) {
+                Files.delete(file);
+            }
+        }
+    }
 
     /** Writes a snapshot durably; may take long and needs no lock. */
     SingleFileSnapshotInfo write(TermIndex at, CoordinatorState state) throws IOException {

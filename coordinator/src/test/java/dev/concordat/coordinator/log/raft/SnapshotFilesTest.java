@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -56,6 +57,16 @@ class SnapshotFilesTest {
         assertThat(files.getLatestSnapshot())
                 .extracting(SingleFileSnapshotInfo::getTermIndex)
                 .isEqualTo(AT);
+    }
+
+    @Test
+    void restartDeletesAHalfWrittenSnapshot() throws IOException {
+        files.write(AT, CoordinatorState.empty());
+        Files.writeString(directory.resolve("snapshot.2_9.tmp"), "half");
+
+        new SnapshotFiles().init(storageIn(directory));
+
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("snapshot.2_7", "snapshot.2_7.md5");
     }
 
     static RaftStorage storageIn(Path directory) {
