@@ -32,6 +32,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -157,7 +158,9 @@ class ParticipantAutoConfiguration {
         return Math.min(connections - 1, configured == null ? Math.max(1, connections / 2) : configured);
     }
 
+    /** It creates tables, so the migrations must have run, even with lazy initialization. */
     @Bean
+    @DependsOnDatabaseInitialization
     DataSourceVerifier concordatDataSourceExamination(
             ConfigurableListableBeanFactory beans, Environment environment, DataSourceRegistry dataSources) {
         return new DataSourceVerifier(beans, Exclusions.of(environment), dataSources);

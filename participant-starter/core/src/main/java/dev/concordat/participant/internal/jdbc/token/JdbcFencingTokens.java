@@ -36,7 +36,8 @@ public final class JdbcFencingTokens implements FencingTokens {
     /** Creates the check, and the table if it is missing. Only strict mode obeys {@code mayCreate}, because earlier releases did not. */
     public JdbcFencingTokens(DataSource dataSource, boolean mayCreate, StrictMode mode) {
         this.jdbc = new JdbcTemplate(dataSource);
-        String remedy = "Run the script " + SCRIPT + " of concordat-db-migrations with your migrations.";
+        String remedy = "Add classpath:db/locks-flyway to Flyway's locations, or run " + SCRIPT
+                + " of concordat-db-migrations.";
         try (BranchScope.Binding exemption = ExemptWrites.begin();
                 Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             FeatureTables tables = new FeatureTables(connection, null);
