@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * an argument proves its origin: unrelated options often have equal values.
  *
  * @param locks null for a constructor without that parameter
+ * @param setsPrepare whether the constructor has that parameter
  */
 record ConstructorCall(
         @Nullable String name,
         Propagation propagation,
         List<?> rollbackFor,
         List<?> noRollbackFor,
-        @Nullable List<?> locks) {
+        @Nullable List<?> locks,
+        boolean setsPrepare) {
 
     /** Returns the original if the call certainly copies it. */
     @Nullable
@@ -34,7 +36,7 @@ record ConstructorCall(
         boolean sameName = original.name() == name;
         boolean samePropagation = original.propagation() == propagation;
         if (rules > 0 && taken(original, locks) > 0) {
-            return sameName || rules == 2;
+            return sameName || (rules == 2 && samePropagation);
         }
         return sameName && samePropagation && (name != null || rules == 2);
     }
@@ -46,6 +48,7 @@ record ConstructorCall(
         return Stream.concat(byLists, Stream.of(ExposedNames.droppedBy(name, propagation)))
                 .map(dropped -> copied == null ? dropped : dropped.without(copied.droppable()))
                 .map(dropped -> locks == null ? dropped : dropped.without(DroppedOptions.LOCKS))
+                .map(dropped -> setsPrepare ? dropped.without(DroppedOptions.PREPARE) : dropped)
                 .reduce(copied == null ? DroppedOptions.NONE : copied.dropped(), DroppedOptions::plus);
     }
 

@@ -12,6 +12,7 @@ record DroppedOptions(List<String> names, boolean byCopy) {
 
     static final DroppedOptions NONE = new DroppedOptions(List.of(), false);
     static final List<String> LOCKS = List.of("locks");
+    static final List<String> PREPARE = List.of("prepare");
 
     DroppedOptions without(List<String> setAgain) {
         List<String> left =

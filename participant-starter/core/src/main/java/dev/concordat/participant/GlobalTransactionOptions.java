@@ -85,8 +85,8 @@ public record GlobalTransactionOptions(
         }
         if (!(noRollbackFor instanceof ExtraOptions.Carrier)) {
             boolean omitted = locks == LOCKS_OMITTED || locks == PREPARE_OMITTED;
-            ConstructorCall call =
-                    new ConstructorCall(name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks);
+            ConstructorCall call = new ConstructorCall(
+                    name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks, locks != PREPARE_OMITTED);
             GlobalTransactionOptions original = call.copied();
             ExtraOptions extra = original == null ? ExtraOptions.DEFAULTS : original.extra();
             noRollbackFor = extra.attachTo(noRollbackFor, call.dropped(original));
@@ -193,8 +193,10 @@ public record GlobalTransactionOptions(
 
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
+        List<Class<? extends Throwable>> carrier =
+                extra().attachTo(noRollbackFor, dropped().without(DroppedOptions.PREPARE));
         return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, newPrepare, locks, lockWait);
+                name, timeout, propagation, rollbackFor, carrier, tolerateLostCalls, newPrepare, locks, lockWait);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
@@ -279,19 +281,24 @@ public record GlobalTransactionOptions(
 
     /** Returns the names of the options whose loss by a copy must be reported. */
     List<String> droppable() {
-        return Stream.of(extra().names(), dropped().names(), locks.isEmpty() ? locks : DroppedOptions.LOCKS)
+        return Stream.of(
+                        extra().names(),
+                        dropped().names(),
+                        locks.isEmpty() ? locks : DroppedOptions.LOCKS,
+                        prepare == Prepare.DEFAULT ? List.<String>of() : DroppedOptions.PREPARE)
                 .flatMap(List::stream)
                 .toList();
     }
 
     private boolean hasDroppable() {
-        return !extra().equals(ExtraOptions.DEFAULTS) || !dropped().names().isEmpty() || !locks.isEmpty();
+        return !extra().equals(ExtraOptions.DEFAULTS)
+                || !dropped().names().isEmpty()
+                || !locks.isEmpty()
+                || prepare != Prepare.DEFAULT;
     }
 
     private <E> List<E> expose(List<E> list) {
-        return hasDroppable() || prepare != Prepare.DEFAULT || lockWait != null
-                ? new ExposedList<>(this, list)
-                : List.copyOf(list);
+        return hasDroppable() || lockWait != null ? new ExposedList<>(this, list) : List.copyOf(list);
     }
 
     private static String requireValidKey(@Nullable String key) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.ScopePolicy;
@@ -111,6 +112,34 @@ class PartialCopyTest {
 
         assertThatThrownBy(() -> execute(mixed, false)).hasMessageContaining("[idempotencyKey]");
         assertThatThrownBy(() -> execute(refund, false)).hasMessageContaining("[idempotencyKey]");
+    }
+
+    @Test
+    void anotherNameAndPropagationDoNotInheritTheKey() {
+        GlobalTransactionOptions audit = new GlobalTransactionOptions(
+                "audit",
+                null,
+                Propagation.SUPPORTS,
+                keyed.rollbackFor(),
+                keyed.noRollbackFor(),
+                false,
+                keyed.prepare(),
+                keyed.locks(),
+                null);
+
+        assertThatThrownBy(() -> execute(audit, false)).hasMessageContaining("[idempotencyKey]");
+    }
+
+    @Test
+    void copyOfAConversationMustSetPrepareAgain() {
+        GlobalTransactionOptions original = options("order", List.of()).withPrepare(Prepare.ON_REQUEST);
+        GlobalTransactionOptions copy = options(original.name(), List.of());
+        GlobalTransactionOptions explicit = new GlobalTransactionOptions(
+                original.name(), null, Propagation.SUPPORTS, List.of(), List.of(), false, Prepare.DEFAULT);
+
+        assertThatThrownBy(() -> execute(copy, false)).hasMessageContaining("[prepare]");
+        assertThat(execute(copy.withPrepare(Prepare.DEFAULT), true)).isEqualTo("ran");
+        assertThat(execute(explicit, true)).isEqualTo("ran");
     }
 
     private static GlobalTransactionOptions options(@Nullable String name, List<Class<? extends Throwable>> rules) {
