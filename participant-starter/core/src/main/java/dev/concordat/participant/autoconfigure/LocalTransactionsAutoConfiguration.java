@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.annotation.AnnotationPlacement;
+import dev.concordat.participant.internal.annotation.AnnotationVerifier;
 import dev.concordat.participant.internal.annotation.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.IndependentSessionListener;
@@ -91,8 +91,8 @@ class LocalTransactionsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPlacement concordatAnnotationPlacement(
+    static AnnotationVerifier concordatAnnotationPlacement(
             ConfigurableListableBeanFactory beans, Environment environment) {
-        return new AnnotationPlacement(beans, StrictMode.of(environment));
+        return new AnnotationVerifier(beans, StrictMode.of(environment));
     }
 }

@@ -12,6 +12,9 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
 /** Reports every {@code @GlobalTransactional} that can never work, or whose attributes are ignored. */
@@ -35,7 +40,8 @@ final class AnnotationConflicts {
         checkOptions(type, type.getName());
     }
 
-    void check(Method method, Class<?> type) {
+    /** Checks a method of the type, which is {@code exact} if the bean cannot be of a subclass. */
+    void check(Method method, Class<?> type, boolean exact) {
         String location = ClassUtils.getQualifiedMethodName(method);
         checkOptions(method, location);
         // A method that is not public may be a helper, whose calls never pass the proxy of its annotated class.
@@ -48,17 +54,19 @@ final class AnnotationConflicts {
             addFailureOf(location, () -> ResumeExpression.parse(method, annotation.resume()));
             // The expressions of a class need not fit its setters, or other methods that no caller uses.
             if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransactional.class)) {
-                ExpressionNames names = new ExpressionNames(AopUtils.getMostSpecificMethod(method, type), type);
+                ExpressionNames names =
+                        new ExpressionNames(AopUtils.getMostSpecificMethod(method, type), exact ? type : null);
                 Stream.concat(
                                 Stream.of(annotation.locks()),
                                 Stream.of(annotation.idempotencyKey(), annotation.resume()))
                         .filter(text -> !text.isEmpty())
                         // An assignment may define a variable for the later expressions.
-                        .takeWhile(text -> !text.contains("="))
+                        .takeWhile(text -> !text.replaceAll("'[^']*'", "").contains("="))
                         .forEach(text -> addFailureOf(location, () -> names.check(text)));
             }
             if (OptionRules.action(annotation.propagation(), CallerState.NONE) != CallPlan.Action.RUN_WITHOUT) {
                 addFailureOf(location, () -> LazyResults.rejectIfLazy(method));
+                addFailureOf(location, () -> LazyResults.rejectIfBodyIsLazy(method));
             }
         }
     }
@@ -90,6 +98,28 @@ final class AnnotationConflicts {
         if (annotation != null) {
             addFailureOf(location, () -> OptionRules.conflicts(options(annotation))
                     .forEach(problem -> found.add(new Conflict(location, problem))));
+            addFailureOf(location, () -> rejectOverriddenAttributes(element));
+            if (annotation.toString().contains("${")) {
+                found.add(new Conflict(
+                        location, "Property placeholders are not resolved. Use constants, or the template"));
+            }
+        }
+    }
+
+    /** Of several annotations on one element, as with meta-annotations, only the nearest applies. */
+    private static void rejectOverriddenAttributes(AnnotatedElement element) {
+        MergedAnnotations all = MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+        MergedAnnotation<GlobalTransactional> nearest = all.get(GlobalTransactional.class);
+        Map<String, Object> applied = nearest.asMap();
+        List<String> ignored = all.stream(GlobalTransactional.class)
+                .filter(other -> other.getAggregateIndex() == nearest.getAggregateIndex())
+                .flatMap(other -> other.filterDefaultValues().asMap().entrySet().stream())
+                .filter(attribute -> !Objects.deepEquals(attribute.getValue(), applied.get(attribute.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!ignored.isEmpty()) {
+            throw new IllegalStateException("A second @GlobalTransactional is ignored, with its " + ignored
+                    + ". Put all attributes into one annotation");
         }
     }
 

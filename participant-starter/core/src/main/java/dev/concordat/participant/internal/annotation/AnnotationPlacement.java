@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.ToleratesRollback;
-import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.annotation.Annotation;
@@ -10,64 +9,32 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
-/** Checks the annotations of all beans, lazy ones too. One on a method whose calls no proxy intercepts stops the start. */
-public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictMode mode)
-        implements SmartInitializingSingleton {
+/** Rejects an annotation of the starter on a method whose calls no proxy intercepts. */
+final class AnnotationPlacement {
 
-    private static final List<Class<? extends Annotation>> ANNOTATIONS =
+    static final List<Class<? extends Annotation>> ANNOTATIONS =
             List.of(GlobalTransactional.class, ToleratesRollback.class, TccBranch.class);
     private static final List<String> CALLBACKS =
             List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
-    private static final Logger LOG = LoggerFactory.getLogger(AnnotationPlacement.class);
 
-    @Override
-    public void afterSingletonsInstantiated() {
-        AnnotationConflicts conflicts = new AnnotationConflicts();
-        for (String name : beans.getBeanDefinitionNames()) {
-            if (beans.getBeanDefinition(name).isAbstract()) {
-                continue;
-            }
-            Object singleton = beans.getSingleton(name);
-            Object bean = singleton instanceof FactoryBean ? null : singleton;
-            Class<?> type = bean == null ? beans.getType(name, false) : AopProxyUtils.ultimateTargetClass(bean);
-            if (type != null
-                    && !type.getName().startsWith("org.springframework.")
-                    && AnnotationUtils.isCandidateClass(type, ANNOTATIONS)) {
-                Class<?> userClass = ClassUtils.getUserClass(type);
-                conflicts.check(userClass);
-                for (Method method : methodsOf(userClass)) {
-                    check(method, bean, singleton != null && type.isInterface());
-                    conflicts.check(method, userClass);
-                }
-            }
-        }
-        conflicts.report(mode);
-    }
+    private AnnotationPlacement() {}
 
-    private static List<Method> methodsOf(Class<?> type) {
-        try {
-            return List.of(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS));
-        } catch (IllegalStateException e) {
-            LOG.debug("Could not inspect a class that refers to absent ones, type={}", type, e);
-            return List.of();
-        }
-    }
-
-    private static void check(Method method, @Nullable Object bean, boolean generated) {
+    /**
+     * Checks the method's modifiers against its bean's proxy.
+     *
+     * @param bean null if it has not been created
+     * @param generated whether the bean is generated from an interface
+     */
+    static void check(Method method, @Nullable Object bean, boolean generated) {
         MergedAnnotations annotations = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
         int modifiers = method.getModifiers();
         for (Class<? extends Annotation> annotation : ANNOTATIONS) {
@@ -79,9 +46,7 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictM
             if (!annotations.isPresent(annotation) && !annotatedOnClass) {
                 continue;
             }
-            String subject = "@" + annotation.getSimpleName() + " has no effect on "
-                    + ClassUtils.getQualifiedMethodName(method) + ", because ";
-
+            String subject = subject(annotation, method);
             if (Modifier.isPrivate(modifiers)
                     || Modifier.isStatic(modifiers)
                     || (Modifier.isFinal(modifiers) && (AopUtils.isCglibProxy(bean) || !isInInterface(method, bean)))) {
@@ -96,9 +61,7 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictM
             }
             if (CALLBACKS.stream().anyMatch(annotations::isPresent)
                     || (bean instanceof InitializingBean && method.getName().equals("afterPropertiesSet"))) {
-                throw new InvalidSettingException(
-                        subject + "Spring calls lifecycle methods without the proxy.",
-                        "Move the work to another bean's method, or to an ApplicationRunner.");
+                throw calledWithoutProxy(subject);
             }
             if (generated && annotation == TccBranch.class) {
                 throw new InvalidSettingException(
@@ -106,6 +69,32 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictM
                         "Move the try and its handlers to a class that calls this bean.");
             }
         }
+    }
+
+    /** Checks the methods that Spring calls to create, initialize or destroy a bean of this definition. */
+    static void checkCallbacks(Method method, BeanDefinition definition) {
+        String name = method.getName();
+        boolean isCallback = name.equals(definition.getInitMethodName())
+                || name.equals(definition.getDestroyMethodName())
+                || (name.equals("destroy") && DisposableBean.class.isAssignableFrom(method.getDeclaringClass()));
+        if ((isCallback && method.getParameterCount() == 0) || method.isAnnotationPresent(Bean.class)) {
+            for (Class<? extends Annotation> annotation : ANNOTATIONS) {
+                if (AnnotatedElementUtils.hasAnnotation(method, annotation)) {
+                    throw calledWithoutProxy(subject(annotation, method));
+                }
+            }
+        }
+    }
+
+    private static String subject(Class<? extends Annotation> annotation, Method method) {
+        return "@" + annotation.getSimpleName() + " has no effect on " + ClassUtils.getQualifiedMethodName(method)
+                + ", because ";
+    }
+
+    private static InvalidSettingException calledWithoutProxy(String subject) {
+        return new InvalidSettingException(
+                subject + "Spring calls lifecycle and @Bean methods without the proxy.",
+                "Move the work to another bean's method, or to an ApplicationRunner.");
     }
 
     private static boolean isInInterface(Method method, @Nullable Object bean) {

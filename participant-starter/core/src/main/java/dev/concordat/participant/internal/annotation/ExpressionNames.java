@@ -1,13 +1,15 @@
 package dev.concordat.participant.internal.annotation;
 
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.InlineList;
+import org.springframework.expression.spel.ast.MethodReference;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
@@ -15,27 +17,35 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
-/** Checks the parameters and bean properties that every evaluation of a method's expression needs. */
-record ExpressionNames(Method method, Class<?> type) {
+/**
+ * Checks the parameters and bean properties that every evaluation of a method's expression needs.
+ *
+ * @param type the class of the bean, or null if it is not known yet
+ */
+record ExpressionNames(Method method, @Nullable Class<?> type) {
 
     /** Throws if the expression is malformed, or needs a name that does not exist. */
     void check(String expression) {
-        check(new SpelExpressionParser().parseRaw(expression).getAST());
+        check(new SpelExpressionParser().parseRaw(expression).getAST(), true);
     }
 
-    private void check(SpelNode node) {
+    private void check(SpelNode node, boolean onBean) {
         String name = node.toStringAST();
         if (node instanceof VariableReference && !isVariable(name.substring(1))) {
             throw new IllegalArgumentException(
                     name + " is no parameter (names need the compiler option -parameters; #p0 does not)");
         }
-        if (node instanceof PropertyOrFieldReference && !isProperty(name)) {
+        if (onBean && node instanceof PropertyOrFieldReference && !isProperty(name)) {
             throw new IllegalArgumentException(name + " is no property of the bean. Write '" + name + "' for text, or #"
                     + name + " for a parameter");
         }
-        int operands = node instanceof OpPlus ? node.getChildCount() : node instanceof CompoundExpression ? 1 : 0;
-        for (int i = 0; i < operands; i++) {
-            check(node.getChild(i));
+        if (node instanceof OpPlus
+                || node instanceof CompoundExpression
+                || node instanceof MethodReference
+                || node instanceof InlineList) {
+            for (int i = 0; i < node.getChildCount(); i++) {
+                check(node.getChild(i), onBean && (i == 0 || !(node instanceof CompoundExpression)));
+            }
         }
     }
 
@@ -48,8 +58,7 @@ record ExpressionNames(Method method, Class<?> type) {
     }
 
     private boolean isProperty(String name) {
-        // The class of a lazy bean may not be known yet.
-        return Modifier.isAbstract(type.getModifiers())
+        return type == null
                 || ReflectionUtils.findField(type, name) != null
                 || Arrays.stream(type.getMethods())
                         .anyMatch(getter -> getter.getParameterCount() == 0

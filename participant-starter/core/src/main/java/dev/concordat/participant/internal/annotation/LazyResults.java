@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 
 /**
  * Rejects methods whose result does its work only after the method has returned, when the transaction is already
@@ -22,6 +23,7 @@ public final class LazyResults {
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
+    private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
 
     private LazyResults() {}
 
@@ -34,6 +36,14 @@ public final class LazyResults {
         if (isLazy(method.getReturnType())) {
             throw new IllegalStateException(
                     message(method, "returns a " + method.getReturnType().getSimpleName()));
+        }
+    }
+
+    /** For the report at startup. Calls are not rejected, because the body may only send what has been committed. */
+    static void rejectIfBodyIsLazy(Method method) {
+        Class<?> body = ResolvableType.forMethodReturnType(method).resolveGeneric();
+        if (method.getReturnType().getName().equals(RESPONSE_ENTITY) && body != null && isLazy(body)) {
+            throw new IllegalStateException(message(method, "responds with a " + body.getSimpleName()));
         }
     }
 

@@ -7,6 +7,8 @@ import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.guard.StrictMode;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +17,8 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -51,7 +55,24 @@ class AnnotationConflictsTest {
 
         @GlobalTransactional(idempotencyKey = "#typo", locks = "'a' + #p1.id")
         void misspelt(String id);
+
+        @GlobalTransactional(locks = {"'id=' + #one", "T(java.util.Objects).toString(#two)", "{#id, #three}"})
+        void misspeltInside(String id);
+
+        @GlobalTransactional(locks = "'${prefix}' + #id")
+        void placeholder(String id);
+
+        @Idempotent
+        @GlobalTransactional(timeout = "1s")
+        void annotatedTwice(String id);
+
+        @GlobalTransactional
+        ResponseEntity<StreamingResponseBody> download();
     }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @GlobalTransactional(idempotencyKey = "#p0")
+    @interface Idempotent {}
 
     @GlobalTransactional(locks = "'a'", propagation = Propagation.NEVER)
     static class AnnotatedClass {}
@@ -80,6 +101,10 @@ class AnnotationConflictsTest {
         @GlobalTransactional(saga = true, idempotencyKey = "#id", locks = "'a'", timeout = "7d")
         public void saga(String id) {}
 
+        @Idempotent
+        @GlobalTransactional(idempotencyKey = "#p0", timeout = "1s")
+        public void annotatedTwiceWithoutLoss(String id) {}
+
         public String getChannel() {
             return "web";
         }
@@ -106,6 +131,12 @@ class AnnotationConflictsTest {
         "reactive, returns a Mono",
         "misspelt, #typo is no parameter",
         "misspelt, #p1 is no parameter",
+        "misspeltInside, #one is no parameter",
+        "misspeltInside, #two is no parameter",
+        "misspeltInside, #three is no parameter",
+        "placeholder, placeholders are not resolved",
+        "annotatedTwice, with its [idempotencyKey]",
+        "download, responds with a StreamingResponseBody",
         "malformed, The idempotency key of",
         "malformed, The locks of",
         "malformed, The saga id of",
@@ -133,6 +164,6 @@ class AnnotationConflictsTest {
     private static void start(Class<?> lazyBean, StrictMode mode) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerBeanDefinition("bean", new RootBeanDefinition(lazyBean));
-        new AnnotationPlacement(beans, mode).afterSingletonsInstantiated();
+        new AnnotationVerifier(beans, mode).afterSingletonsInstantiated();
     }
 }

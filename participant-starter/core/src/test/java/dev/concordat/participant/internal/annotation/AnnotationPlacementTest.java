@@ -27,8 +27,8 @@ class AnnotationPlacementTest {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withInitializer(context -> ((GenericApplicationContext) context)
                     .registerBean(
-                            AnnotationPlacement.class,
-                            () -> new AnnotationPlacement(context.getBeanFactory(), StrictMode.OFF)));
+                            AnnotationVerifier.class,
+                            () -> new AnnotationVerifier(context.getBeanFactory(), StrictMode.OFF)));
 
     static class FinalMethod {
         @GlobalTransactional
