@@ -14,11 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -194,5 +197,18 @@ class TccConfigurationTest {
             assertThatThrownBy(() -> cards.charge(0)).isInstanceOf(ArithmeticException.class);
             assertThat(cards.calls()).hasSize(2).endsWith("refund 0 null");
         });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void lazyBeanWhoseDefinitionHidesItsTryIsReported(CapturedOutput output) {
+        ApplicationContextRunner hidden =
+                application.withBean("cards", Object.class, Cards::new, definition -> definition.setLazyInit(true));
+
+        hidden.run(context -> assertThat(context.getBean("cards")).isInstanceOf(Cards.class));
+        assertThat(output).contains("was not found at startup");
+        hidden.withPropertyValues("concordat.strict=true")
+                .run(context -> assertThatThrownBy(() -> context.getBean("cards"))
+                        .hasStackTraceContaining("was not found at startup"));
     }
 }

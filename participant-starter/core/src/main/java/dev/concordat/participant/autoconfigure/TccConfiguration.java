@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.lifecycle.Identity;
@@ -33,6 +34,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -44,8 +46,8 @@ class TccConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TccMethods concordatTccMethods(ConfigurableListableBeanFactory beans) {
-        return new TccMethods(beans);
+    static TccMethods concordatTccMethods(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new TccMethods(beans, StrictMode.of(environment));
     }
 
     @Bean

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
+import dev.concordat.participant.internal.guard.StrictMode;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -25,11 +27,14 @@ public final class TccMethods {
     private static final Set<String> REQUEST_BOUND_SCOPES = Set.of("request", "session");
 
     private final ConfigurableListableBeanFactory beans;
+    private final StrictMode mode;
     private final Map<String, TccMethod> byName = new ConcurrentHashMap<>();
     private final Map<Class<?>, Map<Method, TccBranch>> declared = new ConcurrentHashMap<>();
+    private volatile boolean started;
 
-    public TccMethods(ConfigurableListableBeanFactory beans) {
+    public TccMethods(ConfigurableListableBeanFactory beans, StrictMode mode) {
         this.beans = beans;
+        this.mode = mode;
     }
 
     /** Registers the TCC methods of a bean, and returns them by their most specific method. */
@@ -66,6 +71,15 @@ public final class TccMethods {
                         String.valueOf(beans.getBeanDefinition(method.bean()).getScope()))) {
             throw method.invalid("is not in a bean that can be found after a restart", "Move it to a singleton bean.");
         }
+        if (started && !byName.containsKey(method.name())) {
+            InvalidSettingException late = method.invalid(
+                    "was not found at startup, so after a restart its open branches wait for its next try",
+                    "Let the bean's definition name its class, or add @Lazy(false).");
+            mode.warnOrFail(
+                    () -> LOG.warn(
+                            "A TCC bean is created late, problem={}, remedy={}", late.getMessage(), late.remedy()),
+                    () -> late);
+        }
         TccMethod other = byName.put(method.name(), method);
         if (other != null
                 && !(other.bean().equals(method.bean())
@@ -82,7 +96,7 @@ public final class TccMethods {
     }
 
     /** Returns all TCC methods, including those of beans that have not been created, whose branches may still be open. */
-    List<TccMethod> all() {
+    private List<TccMethod> all() {
         for (String bean : beans.getBeanDefinitionNames()) {
             if (!beans.containsSingleton(bean) && !beans.getBeanDefinition(bean).isAbstract()) {
                 Class<?> type = beans.getType(bean, false);
@@ -92,6 +106,13 @@ public final class TccMethods {
             }
         }
         return List.copyOf(byName.values());
+    }
+
+    /** Returns all methods, and reports each one that appears later. */
+    List<TccMethod> completeStartup() {
+        List<TccMethod> all = all();
+        started = true;
+        return all;
     }
 
     /** Whether the application has any TCC method. */

@@ -128,7 +128,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
 
     @Override
     public void afterSingletonsInstantiated() {
-        List<TccMethod> all = methods.all();
+        List<TccMethod> all = methods.completeStartup();
         all.forEach(managers::of);
         ParticipantComponents participant = all.isEmpty() ? null : components.get();
         if (participant == null) {
