@@ -36,6 +36,15 @@ record HibernateSession(SessionImplementor session) {
                 : null;
     }
 
+    /** Whether the resource is an open Hibernate context that is not empty. */
+    static boolean hasEntities(Object resource) {
+        HibernateSession open = resource instanceof EntityManagerHolder holder
+                        && holder.getEntityManager().isOpen()
+                ? of(holder)
+                : null;
+        return open != null && open.session.getStatistics().getEntityCount() > 0;
+    }
+
     /** Uses reflection, because plain Hibernate's {@code SessionHolder} is in different packages in Spring 6 and 7. */
     static EntityManagerHolder holderLike(EntityManagerHolder original, EntityManager opened) {
         Constructor<? extends EntityManagerHolder> constructor =

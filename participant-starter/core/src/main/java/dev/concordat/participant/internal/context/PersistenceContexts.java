@@ -68,6 +68,13 @@ public final class PersistenceContexts {
         }
     }
 
+    /** Whether a Hibernate context of the thread holds entities, which later queries return without reading them again. */
+    public static boolean hasEntities() {
+        return HIBERNATE
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(HibernateSession::hasEntities);
+    }
+
     /** Whether the value is or holds an entity that only a suspended context manages, so that changes to it are not stored now. */
     public boolean isSuspended(@Nullable Object value) {
         return suspended.stream().anyMatch(context -> context.isOnlyManagerOf(value));

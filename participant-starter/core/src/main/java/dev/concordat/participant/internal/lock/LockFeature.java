@@ -18,7 +18,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Acquires the locks that a call names before its work, and lets any transaction acquire more. */
-public record LockFeature(TransactionLocks provider) implements TransactionFeature {
+public final class LockFeature implements TransactionFeature {
+
+    private final TransactionLocks provider;
+    private final StaleEntityWarning staleEntities = new StaleEntityWarning();
+
+    public LockFeature(TransactionLocks provider) {
+        this.provider = provider;
+    }
 
     @Override
     public boolean appliesTo(GlobalTransactionOptions options, CallPlan plan) {
@@ -46,6 +53,7 @@ public record LockFeature(TransactionLocks provider) implements TransactionFeatu
             return work;
         }
         return transaction -> {
+            staleEntities.beforeLock(scope, options.name());
             Guards.WRITES.lock(scope, options.locks(), options.lockWait());
             return work.execute(transaction);
         };
