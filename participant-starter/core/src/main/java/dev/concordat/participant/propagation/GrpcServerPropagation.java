@@ -1,9 +1,9 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.grpc.AroundListener;
 import dev.concordat.participant.internal.grpc.BranchServerCall;
 import dev.concordat.participant.internal.grpc.EntryServerCall;
 import dev.concordat.participant.internal.grpc.GrpcMapping;
-import dev.concordat.participant.internal.grpc.PlainCallListener;
 import dev.concordat.participant.internal.incoming.CallRejectedException;
 import dev.concordat.participant.internal.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.incoming.IncomingCall;
@@ -71,7 +71,7 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
             return reject(call, e.problem(), BranchesHeader.NAME, "");
         }
         if (opened.isEmpty()) {
-            return new PlainCallListener<>(
+            return AroundListener.ofPlainCall(
                     JOINED.get()
                             ? next.startCall(markStream(call), headers)
                             : new EntryServerCall<>(markStream(call)).start(next, headers));

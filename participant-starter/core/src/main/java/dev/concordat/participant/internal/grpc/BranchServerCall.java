@@ -59,7 +59,17 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
     /** Starts the handler. */
     public ServerCall.Listener<Q> start(ServerCallHandler<Q, R> next, Metadata headers) {
         runInScope(() -> handler = next.startCall(this, headers));
-        return new ScopedListener();
+        return new AroundListener<>(handler, this::runInScope) {
+            @Override
+            public void onCancel() {
+                // Bound, so that a stream cannot write what it has received so far outside the transaction.
+                try (BranchScope.Binding binding = call.scope().bind()) {
+                    super.onCancel();
+                } finally {
+                    close(Status.CANCELLED, new Metadata());
+                }
+            }
+        };
     }
 
     @Override
@@ -193,37 +203,5 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
         Optional<RefusalResponse> refused = RefusalResponse.from(status.getCause());
         refused.ifPresent(refusals::warn);
         return call.rejectedWrite().or(() -> refused.map(RefusalResponse::problem));
-    }
-
-    private final class ScopedListener extends ServerCall.Listener<Q> {
-        @Override
-        public void onMessage(Q message) {
-            runInScope(() -> handler.onMessage(message));
-        }
-
-        @Override
-        public void onHalfClose() {
-            runInScope(handler::onHalfClose);
-        }
-
-        @Override
-        public void onReady() {
-            runInScope(handler::onReady);
-        }
-
-        @Override
-        public void onCancel() {
-            // Bound, so that a stream cannot write what it has received so far outside the transaction.
-            try (BranchScope.Binding binding = call.scope().bind()) {
-                handler.onCancel();
-            } finally {
-                close(Status.CANCELLED, new Metadata());
-            }
-        }
-
-        @Override
-        public void onComplete() {
-            handler.onComplete();
-        }
     }
 }

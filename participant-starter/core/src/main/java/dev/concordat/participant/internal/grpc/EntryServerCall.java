@@ -6,7 +6,6 @@ import dev.concordat.participant.internal.context.BranchScope;
 import io.grpc.Context;
 import io.grpc.Context.CancellationListener;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -50,22 +49,7 @@ public final class EntryServerCall<Q, R> extends SimpleForwardingServerCall<Q, R
 
     /** Starts the handler. */
     public ServerCall.Listener<Q> start(ServerCallHandler<Q, R> next, Metadata headers) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(this, headers)) {
-            @Override
-            public void onMessage(Q message) {
-                runCallback(() -> super.onMessage(message));
-            }
-
-            @Override
-            public void onHalfClose() {
-                runCallback(super::onHalfClose);
-            }
-
-            @Override
-            public void onReady() {
-                runCallback(super::onReady);
-            }
-        };
+        return new AroundListener<>(next.startCall(this, headers), this::runCallback);
     }
 
     @Override
