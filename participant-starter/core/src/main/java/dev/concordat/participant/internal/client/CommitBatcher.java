@@ -6,7 +6,6 @@ import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.internal.json.Json;
-import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.util.Comparator;
@@ -163,12 +162,7 @@ final class CommitBatcher {
     }
 
     private void completeEach(List<QueuedCommit> batch, String body) {
-        JsonValue responses;
-        try {
-            responses = Json.wire().tree(body).path("answers");
-        } catch (JsonException malformed) {
-            responses = JsonValue.MISSING;
-        }
+        JsonValue responses = ResponseBodies.tree(body).path("answers");
         for (int i = 0; i < batch.size(); i++) {
             QueuedCommit queued = batch.get(i);
             queued.reply().complete(read(queued.commit(), responses.path(i)));

@@ -62,7 +62,6 @@ final class LegacyNodes {
     private static boolean isInvalidRequest(RequestResult reply) {
         return reply instanceof RequestResult.Responded response
                 && response.status() == BAD_REQUEST
-                && ProblemType.slugOf(ProblemBody.typeOf("application/problem+json", response.body()))
-                        .equals(INVALID_REQUEST);
+                && ProblemType.slugOf(ResponseBodies.decision(response).type()).equals(INVALID_REQUEST);
     }
 }

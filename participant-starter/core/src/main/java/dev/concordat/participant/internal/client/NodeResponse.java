@@ -25,13 +25,19 @@ record NodeResponse(int status, Map<String, String> headers, String body, boolea
     /** Whether the node cannot decide. Behind a TCP balancer, only a new connection can reach another node. */
     boolean isUnavailable() {
         return status == SERVICE_UNAVAILABLE
-                && ProblemType.slugOf(ProblemBody.typeOf(header("Content-Type"), body))
-                        .equals("unavailable");
+                && ProblemType.slugOf(problemType()).equals("unavailable");
     }
 
     RequestResult toResult(URI sender) {
-        return RequestResult.of(
-                status, ProblemBody.typeOf(header("Content-Type"), body), body, sender.toString(), retryAfter());
+        return RequestResult.of(status, problemType(), body, sender.toString(), retryAfter());
+    }
+
+    /** Returns the {@code type} (RFC 9457); empty if the body is not a problem document, has no type, or is malformed. */
+    String problemType() {
+        String mediaType = header("Content-Type").split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
+        return mediaType.equals("application/problem+json")
+                ? ResponseBodies.tree(body).path("type").asString("")
+                : "";
     }
 
     /** Coordinators send a number of seconds, at most ten. Other formats of the header are ignored. */
