@@ -1,21 +1,16 @@
 package dev.concordat.participant.internal.client;
 
+import dev.concordat.participant.internal.request.RequestPlan;
 import dev.concordat.participant.internal.request.RequestResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Gives one request access to the coordinator nodes, which are numbered from 0. */
-interface NodeSender {
+interface NodeSender extends RequestPlan.NodePreference {
 
     /**
      * Sends the request to the node. The future never completes exceptionally, and completes soon after the timeout at
      * the latest. The first call may block until it is time to hedge.
      */
     CompletableFuture<RequestResult> send(int node, Duration timeout);
-
-    /**
-     * Makes later requests start at {@code to} instead of {@code from}. Has no effect if another request has already
-     * changed the preferred node.
-     */
-    void prefer(int from, int to);
 }

@@ -38,7 +38,7 @@ final class RequestRunner {
                 timeouts,
                 hedges,
                 ThreadLocalRandom.current(),
-                nodeSender::prefer,
+                nodeSender,
                 first,
                 now + requestBudget.total().toNanos(),
                 now + requestBudget.whileRejected().toNanos());
