@@ -27,7 +27,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -194,21 +193,7 @@ class DeliveryConfiguration {
     OwnBranches concordatOwnBranches(ParticipantLifecycle lifecycle) {
         return ownBranches -> {
             OrderDelivery orderDelivery = lifecycle.delivery();
-            if (orderDelivery == null) {
-                return null;
-            }
-            orderDelivery.beforeCommit(ownBranches);
-            return new OwnBranches.Commit() {
-                @Override
-                public boolean run(Duration timeout) {
-                    return orderDelivery.commitOwn(ownBranches, timeout);
-                }
-
-                @Override
-                public @Nullable String channel() {
-                    return orderDelivery.channelFor(ownBranches);
-                }
-            };
+            return orderDelivery == null ? null : orderDelivery.beforeCommit(ownBranches);
         };
     }
 }

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.client.PollClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.delivery.OrderDelivery.Settings;
 import dev.concordat.participant.internal.delivery.OrderDelivery.Status;
+import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
@@ -150,7 +151,7 @@ final class ClusterDelivery {
         }
     }
 
-    boolean isPolling() {
+    private boolean isPolling() {
         return registrationKind == Kind.POLLING;
     }
 
@@ -201,15 +202,21 @@ final class ClusterDelivery {
     }
 
     /** Notes that this instance is about to request the commit of a transaction with these branches of its own. */
-    void beforeCommit(List<BranchKey> ownBranches) {
+    OwnBranches.Commit beforeCommit(List<BranchKey> ownBranches) {
 
         monitor.expectCallback();
         executor.expectOwnCommit(ownBranches);
-    }
+        return new OwnBranches.Commit() {
+            @Override
+            public boolean run(Duration timeout) {
+                return executor.commitOwn(ownBranches, timeout);
+            }
 
-    /** Commits this instance's branches of a transaction that is decided to commit; returns whether that succeeded in time. */
-    boolean commitOwn(List<BranchKey> ownBranches, Duration timeout) {
-        return executor.commitOwn(ownBranches, timeout);
+            @Override
+            public @Nullable String channel() {
+                return isPolling() ? settings.channel() : null;
+            }
+        };
     }
 
     Status status() {

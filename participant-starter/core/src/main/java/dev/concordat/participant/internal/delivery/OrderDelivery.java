@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -123,23 +124,10 @@ public final class OrderDelivery {
     }
 
     /** Notes that this instance is about to request the commit of a transaction with these branches of its own. */
-    public void beforeCommit(List<BranchKey> ownBranches) {
-        deliveryFor(ownBranches).beforeCommit(ownBranches);
-    }
-
-    /** Commits this instance's branches of a transaction that is decided to commit; returns whether that succeeded in time. */
-    public boolean commitOwn(List<BranchKey> ownBranches, Duration timeout) {
-        return deliveryFor(ownBranches).commitOwn(ownBranches, timeout);
-    }
-
-    /** Returns the channel on which this instance polls for the orders of these branches; null if it does not poll. */
-    public @Nullable String channelFor(List<BranchKey> ownBranches) {
-        return deliveryFor(ownBranches).isPolling() ? settings.channel() : null;
-    }
-
-    private ClusterDelivery deliveryFor(List<BranchKey> branches) {
-        String cluster = branches.get(0).cluster();
-        return cluster == null ? defaultDelivery : byCluster.getOrDefault(cluster, defaultDelivery);
+    public OwnBranches.Commit beforeCommit(List<BranchKey> ownBranches) {
+        String cluster = ownBranches.get(0).cluster();
+        ClusterDelivery delivery = cluster == null ? defaultDelivery : byCluster.getOrDefault(cluster, defaultDelivery);
+        return delivery.beforeCommit(ownBranches);
     }
 
     /** Returns the mode at the default cluster, with the problems at all of them. */
