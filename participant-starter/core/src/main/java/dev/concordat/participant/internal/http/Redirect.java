@@ -50,7 +50,8 @@ public record Redirect(URI uri, String method, boolean keepsBody, boolean sameOr
         return Optional.of(new Redirect(target, becomesGet ? "GET" : method, !becomesGet, sameOrigin));
     }
 
-    private static boolean isRedirect(int status) {
+    /** Returns whether clients follow a response with this status. */
+    public static boolean isRedirect(int status) {
         return status == MOVED || status == FOUND || status == SEE_OTHER || status == TEMPORARY || status == PERMANENT;
     }
 

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.context.ScopeExtension;
+import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -30,7 +31,6 @@ public final class IncomingCall {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingCall.class);
     private static final int MIN_ERROR_STATUS = 400;
-    private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
 
     private final BranchScope scope;
     private final Withdrawal withdrawal;
@@ -108,7 +108,7 @@ public final class IncomingCall {
      * header.
      */
     public boolean mustNotRedirect(int status) {
-        if (redirectsReported || !REDIRECT_STATUSES.contains(status)) {
+        if (redirectsReported || !Redirect.isRedirect(status)) {
             return false;
         }
         // Wait outside the lock, which the awaited tasks may need.
