@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.lifecycle.Identity;
@@ -91,7 +90,6 @@ class ParticipantWebAutoConfiguration {
         SingletonSupplier<ParticipantLifecycle> cachedLifecycle = SingletonSupplier.of(lifecycle::getObject);
         FilterRegistrationBean<CallbackStatusFilter> registration =
                 new FilterRegistrationBean<>(new CallbackStatusFilter(
-                        CallbackProbe.USER_AGENT,
                         status -> cachedLifecycle.obtain().ifRunning(delivery -> delivery.onCallbackReceived(status))));
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
         registration.setUrlPatterns(CallbackServlet.PATHS);

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.web;
 
+import dev.concordat.participant.internal.client.CallbackProbe;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -16,16 +17,9 @@ import java.util.function.IntConsumer;
  */
 public final class CallbackStatusFilter implements Filter {
 
-    private final String ignoredAgent;
     private final IntConsumer statuses;
 
-    /**
-     * Creates the filter.
-     *
-     * @param ignoredAgent the user agent of requests that are not callbacks
-     */
-    public CallbackStatusFilter(String ignoredAgent, IntConsumer statuses) {
-        this.ignoredAgent = ignoredAgent;
+    public CallbackStatusFilter(IntConsumer statuses) {
         this.statuses = statuses;
     }
 
@@ -35,7 +29,7 @@ public final class CallbackStatusFilter implements Filter {
         chain.doFilter(request, response);
         if (request instanceof HttpServletRequest http
                 && http.getMethod().equals("POST")
-                && !ignoredAgent.equals(http.getHeader("User-Agent"))
+                && !CallbackProbe.USER_AGENT.equals(http.getHeader("User-Agent"))
                 && response instanceof HttpServletResponse sent) {
             statuses.accept(sent.getStatus());
         }
