@@ -41,7 +41,7 @@ class LockConfiguration {
     @ConditionalOnMissingBean
     TransactionLocks concordatTransactionLocks(
             ObjectProvider<CoordinatorClient> coordinators,
-            ObjectProvider<Clusters> clusters,
+            Clusters clusters,
             ObjectProvider<LeaseTerms> lease,
             Identity identity,
             LockProperties properties) {
@@ -50,7 +50,7 @@ class LockConfiguration {
                 : new SagaLocks(
                         new CoordinatorTransactionLocks(
                                 client(coordinators), identity.participant(), properties.maxWait()),
-                        SingletonSupplier.of(() -> clusters.getObject())::obtain,
+                        clusters,
                         identity.participant(),
                         () -> lease.stream().anyMatch(terms -> terms.request() != null));
     }

@@ -74,14 +74,13 @@ class ResourceConfiguration {
     ResourceRouter concordatResourceRouter(
             ResourceRegistry resources,
             ObjectProvider<OutcomeListener> listeners,
-            ObjectProvider<Clusters> clusters,
+            Clusters clusters,
             Identity identity) {
         ResourceRouter router = new ResourceRouter(
                 resources, SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain);
         // A saga guards the prepared branches of any service, also of one without TCC methods.
-        resources.addStateless(new PlaceholderBranches(
-                branch -> clusters.getObject().ownerOf(branch).client(), router, identity.participant()));
-        resources.addStateless(new HolderLinks(clusters::getObject));
+        resources.addStateless(new PlaceholderBranches(clusters, router, identity.participant()));
+        resources.addStateless(new HolderLinks(clusters));
         return router;
     }
 

@@ -1,7 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.guard.StrictMode;
@@ -21,7 +19,6 @@ import dev.concordat.participant.internal.tcc.TccRuntime;
 import dev.concordat.participant.internal.tcc.TccSchema;
 import dev.concordat.participant.spi.Enlister;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -83,6 +80,7 @@ class TccConfiguration {
         }
         ConcordatProperties properties = context.getBean(ConcordatProperties.class);
         Identity identity = context.getBean(Identity.class);
+        Clusters clusters = context.getBean(Clusters.class);
         return new TccRuntime.ParticipantComponents(
                 context.getBean(Enlister.class),
                 context.getBean(ResourceRegistry.class),
@@ -91,21 +89,11 @@ class TccConfiguration {
                         properties.participant().createsSchema(),
                         verifier::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
-                new PlaceholderBranches(
-                        branch -> coordinators(context, branch).orElseThrow(),
-                        context.getBean(ResourceRouter.class),
-                        identity.participant()),
-                new ResolvedBranches(branch -> coordinators(context, branch), identity.participant()),
+                new PlaceholderBranches(clusters, context.getBean(ResourceRouter.class), identity.participant()),
+                new ResolvedBranches(clusters, identity.participant()),
                 properties.phaseTwo().poolSize(),
                 context.getBean(FenceProperties.class).retention().orElse(null),
                 context.getBean(PurgeProperties.class).participants(identity.participant()));
-    }
-
-    private static Optional<CoordinatorClient> coordinators(ApplicationContext context, BranchKey branch) {
-        Clusters clusters = context.getBean(Clusters.class);
-        String id = branch.cluster();
-        return (id == null ? Optional.of(clusters.defaultCluster()) : clusters.find(id))
-                .map(cluster -> cluster.client());
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -5,7 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.ResourceTag;
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -24,7 +24,6 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Keeps a transaction's locks held until its TCC branches are confirmed or cancelled (R11).
@@ -41,14 +40,12 @@ public final class PlaceholderBranches implements ParticipantResource {
     private static final String SUFFIX = "." + ResourceTag.of(NAME);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Function<BranchKey, CoordinatorClient> coordinators;
+    private final Clusters clusters;
     private final ResourceRouter orders;
     private final ParticipantName participant;
 
-    /** Creates the guards of a service; {@code coordinators} returns the client of a branch's cluster. */
-    public PlaceholderBranches(
-            Function<BranchKey, CoordinatorClient> coordinators, ResourceRouter orders, ParticipantName participant) {
-        this.coordinators = coordinators;
+    public PlaceholderBranches(Clusters clusters, ResourceRouter orders, ParticipantName participant) {
+        this.clusters = clusters;
         this.orders = orders;
         this.participant = participant;
     }
@@ -63,7 +60,7 @@ public final class PlaceholderBranches implements ParticipantResource {
         if (id.length() > BranchId.MAX_LENGTH) {
             throw tooLarge(guarded, "its id is too long. Flatten the call chain");
         }
-        LockClient.Reply reply = new LockClient(coordinators.apply(guarded))
+        LockClient.Reply reply = new LockClient(clusters.ownerOf(guarded).client())
                 .enlist(
                         guarded.transaction(),
                         new BranchRequest(id, participant.value(), Vote.PREPARED.wireName(), null));
@@ -124,8 +121,8 @@ public final class PlaceholderBranches implements ParticipantResource {
     private Outcome outcomeOf(BranchKey branch) {
         Inquiry inquiry =
                 new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
-        return coordinators
-                .apply(branch)
+        return clusters.ownerOf(branch)
+                .client()
                 .outcomes(List.of(inquiry), REQUEST_TIMEOUT)
                 .flatMap(response -> response.outcomes().stream().findFirst())
                 .map(found -> Outcome.fromWire(found.outcome()))

@@ -13,13 +13,12 @@ import dev.concordat.protocol.TransactionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Executes the two steps that link a saga to the {@linkplain SagaLocks holder} of its locks. Each has the other saga's id in its own,
  * and stores nothing. The saga's step decides the holder. The holder's step keeps the locks until the saga has finished (R11). Thread-safe.
  */
-public record HolderLinks(Supplier<Clusters> clusters) implements ParticipantResource {
+public record HolderLinks(Clusters clusters) implements ParticipantResource {
 
     /** A holder's name, which ends with the id of its saga's cluster. */
     static final String NAME_PREFIX = "locks of a saga in cluster ";
@@ -66,7 +65,7 @@ public record HolderLinks(Supplier<Clusters> clusters) implements ParticipantRes
 
     /** Commits, so that the holder does not count as a failure. A holder that has aborted or is gone needs nothing. */
     private Optional<String> decideHolder(TransactionId holder) {
-        SagaClient.Reply reply = new SagaClient(clusters.get().defaultCluster().client()).commit(holder);
+        SagaClient.Reply reply = new SagaClient(clusters.defaultCluster()).commit(holder);
         return reply.isOk() || reply.isConflict() || reply.isNotFound()
                 ? Optional.empty()
                 : Optional.of("the default cluster did not end " + holder + ", which holds the saga's locks: "
@@ -74,16 +73,16 @@ public record HolderLinks(Supplier<Clusters> clusters) implements ParticipantRes
     }
 
     private Optional<String> awaitSaga(TransactionId holder, TransactionId saga) {
-        String name = new SagaClient(clusters.get().defaultCluster().client())
+        String name = new SagaClient(clusters.defaultCluster())
                 .find(holder)
                 .body()
                 .path("name")
                 .asString("");
-        Optional<Cluster> cluster = clusters.get().find(name.replace(NAME_PREFIX, ""));
+        Optional<Cluster> cluster = clusters.find(name.replace(NAME_PREFIX, ""));
         if (cluster.isEmpty()) {
             return Optional.of("this instance could not find the cluster of saga " + saga + ": " + name);
         }
-        SagaClient.Reply view = new SagaClient(cluster.get().client()).find(saga);
+        SagaClient.Reply view = new SagaClient(cluster.get()).find(saga);
         boolean finished = view.isOk()
                 && view.body().hasNonNull("decision")
                 && view.body()

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.saga;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Takes turns in a saga below feature level 9 (ADR 84). The n-th suspension ends with the read-only branch {@code suspended.n}, and the
  * one request that enlists {@code resumed.n} continues. Thread-safe.
  */
-record Markers(CoordinatorClient cluster, ParticipantName participant, TransactionId saga) {
+record Markers(Cluster cluster, ParticipantName participant, TransactionId saga) {
 
     private static final String SUSPENDED = "suspended.";
     private static final String RESUMED = "resumed.";
@@ -85,7 +85,7 @@ record Markers(CoordinatorClient cluster, ParticipantName participant, Transacti
                 .filter(Matcher::matches)
                 .anyMatch(name -> Long.parseLong(name.group(1)) < System.currentTimeMillis());
         return timedOut
-                        && cluster.abort(saga, Suspensions.DIED, List.of(), ABORT_BUDGET)
+                        && cluster.client().abort(saga, Suspensions.DIED, List.of(), ABORT_BUDGET)
                                 instanceof CommitReply.Aborted aborted
                 ? Optional.of(aborted.reason())
                 : Optional.empty();

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.saga;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorTransport;
+import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.AbortHeader;
@@ -30,8 +30,8 @@ public final class SagaClient {
     private final CoordinatorTransport transport;
     private final Json json = Json.wire();
 
-    SagaClient(CoordinatorClient cluster) {
-        this.transport = cluster.transport();
+    SagaClient(Cluster cluster) {
+        this.transport = cluster.client().transport();
     }
 
     /**

@@ -16,7 +16,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 
@@ -29,7 +28,7 @@ public final class SagaLocks implements TransactionLocks {
     private static final Duration ABORT_BUDGET = Duration.ofSeconds(10);
 
     private final CoordinatorTransactionLocks locks;
-    private final Supplier<Clusters> clusters;
+    private final Clusters clusters;
     private final ParticipantName participant;
     private final BooleanSupplier receivesOrders;
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
@@ -37,7 +36,7 @@ public final class SagaLocks implements TransactionLocks {
     /** {@code receivesOrders} returns whether this service registers, without which it could not end a holder. */
     public SagaLocks(
             CoordinatorTransactionLocks locks,
-            Supplier<Clusters> clusters,
+            Clusters clusters,
             ParticipantName participant,
             BooleanSupplier receivesOrders) {
         this.locks = locks;
@@ -64,8 +63,7 @@ public final class SagaLocks implements TransactionLocks {
             locks.acquire(scope, names, maxWait, () -> holderOf(scope));
         } catch (GlobalTransactionAbortedException e) {
             // An aborted holder gets no further locks, and keeps the others until its saga has finished.
-            clusters.get()
-                    .get(scope.cluster())
+            clusters.get(scope.cluster())
                     .client()
                     .abort(
                             scope.transaction(),
@@ -77,7 +75,7 @@ public final class SagaLocks implements TransactionLocks {
     }
 
     private TransactionId holderOf(BranchScope scope) {
-        SagaClient own = new SagaClient(clusters.get().get(scope.cluster()).client());
+        SagaClient own = new SagaClient(clusters.get(scope.cluster()));
         synchronized (SagaContext.of(scope).orElseThrow()) {
             return require(own.find(scope.transaction()))
                     .body()
@@ -92,7 +90,7 @@ public final class SagaLocks implements TransactionLocks {
 
     /** The saga is linked last, so a holder that a failure leaves incomplete gets no locks, and ends at its deadline. */
     private TransactionId beginHolder(BranchScope scope, SagaClient own) {
-        SagaClient home = new SagaClient(clusters.get().defaultCluster().client());
+        SagaClient home = new SagaClient(clusters.defaultCluster());
         TransactionId holder = ids.next();
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
         require(home.begin(holder, HolderLinks.NAME_PREFIX + scope.cluster().id(), timeout));

@@ -127,6 +127,6 @@ public record Sagas(Clusters clusters, ParticipantName participant, TransactionL
     }
 
     private SagaClient coordinators(BranchScope scope) {
-        return new SagaClient(clusters.get(scope.cluster()).client());
+        return new SagaClient(clusters.get(scope.cluster()));
     }
 }

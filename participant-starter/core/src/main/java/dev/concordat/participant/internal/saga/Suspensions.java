@@ -72,7 +72,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         if (claim != null && turn == null) {
             return markers(cluster, scope.transaction()).suspend(branches);
         }
-        SagaClient.Reply reply = new SagaClient(cluster.client())
+        SagaClient.Reply reply = new SagaClient(cluster)
                 .suspend(
                         scope.transaction(),
                         turn == null
@@ -127,7 +127,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     }
 
     private Optional<Claim> tryClaim(TransactionId id, Found found, Duration timeout) {
-        SagaClient coordinators = new SagaClient(found.cluster().client());
+        SagaClient coordinators = new SagaClient(found.cluster());
         SagaClient.Reply latest = coordinators.findTurn(id);
         if (latest.isUnsupported()) {
             return tryMarker(id, found, timeout);
@@ -175,7 +175,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
 
     /** A resume of turn 0 never starts a turn, but like any resume it aborts a saga whose request has exceeded its timeout. */
     private void abortIfTimedOut(TransactionId id, Found found) {
-        SagaClient.Reply reply = new SagaClient(found.cluster().client()).resume(id, request(0, Duration.ZERO));
+        SagaClient.Reply reply = new SagaClient(found.cluster()).resume(id, request(0, Duration.ZERO));
         Optional<String> reason = reply.isUnsupported()
                 ? markers(found.cluster(), id).abortIfTimedOut(found.view())
                 : reasonOf(reply.body());
@@ -194,7 +194,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     }
 
     private Markers markers(Cluster cluster, TransactionId id) {
-        return new Markers(cluster.client(), participant, id);
+        return new Markers(cluster, participant, id);
     }
 
     /** A failed call leaves a step without a vote, or a guard whose branch is not enlisted. */
@@ -216,7 +216,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     private Found findActive(TransactionId id) {
         String failure = null;
         for (Cluster cluster : searchOrder(id)) {
-            SagaClient.Reply reply = new SagaClient(cluster.client()).find(id);
+            SagaClient.Reply reply = new SagaClient(cluster).find(id);
             if (reply.isOk() && reply.body().path("saga").asBoolean(false)) {
                 requireActive(id, reply.body());
                 return new Found(cluster, reply.body());

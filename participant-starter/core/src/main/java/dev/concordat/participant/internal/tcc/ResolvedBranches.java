@@ -3,28 +3,27 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Queries whether an operator has resolved a branch, and so has done the work of its handler. Thread-safe. */
-public record ResolvedBranches(
-        Function<BranchKey, Optional<CoordinatorClient>> coordinators, ParticipantName participant) {
+public record ResolvedBranches(Clusters clusters, ParticipantName participant) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** Returns empty if no coordinator responded, and false if this instance does not know the branch's cluster. */
     Optional<Boolean> isResolved(BranchKey branch) {
-        Inquiry inquiry =
-                new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
-        CoordinatorClient cluster = coordinators.apply(branch).orElse(null);
-        if (cluster == null) {
+        if (!clusters.containsOwnerOf(branch)) {
             return Optional.of(false);
         }
+        Inquiry inquiry =
+                new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
+        CoordinatorClient cluster = clusters.ownerOf(branch).client();
         return cluster.outcomes(List.of(inquiry), TIMEOUT).map(response -> response.outcomes().stream()
                 .anyMatch(outcome -> Boolean.TRUE.equals(outcome.resolved()) || isForgottenStep(branch, outcome)));
     }
