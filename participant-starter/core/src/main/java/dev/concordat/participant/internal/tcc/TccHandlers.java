@@ -4,6 +4,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.tcc.TccCompletedEvent;
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
@@ -17,14 +19,19 @@ final class TccHandlers {
     private final ApplicationContext context;
     private final TccMethods methods;
     private final TccValues values;
-    private final TccRuntime.FailureListener failures;
+    private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
     private final SingletonSupplier<TccThreadContext> threadContext;
 
-    TccHandlers(ApplicationContext context, TccMethods methods, TccValues values, TccRuntime.FailureListener failures) {
+    /** Receives each failure of a handler, which is {@code confirm} or {@code cancel}. */
+    @FunctionalInterface
+    interface FailureListener {
+        void onFailure(String name, String handler, Throwable failure);
+    }
+
+    TccHandlers(ApplicationContext context, TccMethods methods, TccValues values) {
         this.context = context;
         this.methods = methods;
         this.values = values;
-        this.failures = failures;
         this.threadContext = SingletonSupplier.of(() -> new TccThreadContext(context));
     }
 
@@ -66,10 +73,14 @@ final class TccHandlers {
         }
     }
 
+    void onFailure(FailureListener listener) {
+        failureListeners.add(listener);
+    }
+
     /** Counts a failure and returns its description for the operator, on one line. */
     String recordFailure(String name, boolean confirm, Throwable failure) {
         String handler = confirm ? "confirm" : "cancel";
-        failures.onFailure(name, handler, failure);
+        failureListeners.forEach(listener -> listener.onFailure(name, handler, failure));
         return (handler + " of '" + name + "' failed: " + failure).replaceAll("\\p{Cntrl}+", " ");
     }
 }

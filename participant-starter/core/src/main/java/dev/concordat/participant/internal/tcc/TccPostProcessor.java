@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.tcc;
 
+import dev.concordat.participant.internal.annotation.GlobalTransactionalPostProcessor;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -8,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.SpringProxy;
@@ -69,12 +69,8 @@ public final class TccPostProcessor implements SmartInstantiationAwareBeanPostPr
                             "is in a bean whose proxy cannot be changed",
                             "Set neither 'opaque' nor 'frozen' on the proxy.");
         }
-        Advisor[] advisors = proxy.getAdvisors();
-        int local = IntStream.range(0, advisors.length)
-                .filter(i -> advisors[i].getAdvice() instanceof TransactionInterceptor)
-                .findFirst()
-                .orElse(advisors.length);
-        proxy.addAdvisor(local, advisor);
+        int local = GlobalTransactionalPostProcessor.indexOf(proxy, TransactionInterceptor.class);
+        proxy.addAdvisor(local < 0 ? proxy.getAdvisorCount() : local, advisor);
         return bean;
     }
 

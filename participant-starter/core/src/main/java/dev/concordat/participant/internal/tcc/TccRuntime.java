@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -44,9 +43,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final Supplier<@Nullable ParticipantComponents> components;
     private final TccResources resources;
     private final Supplier<ContextlessWork> contextless;
-    private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
     private final Map<TccPurge, Purge<?>> purges = new ConcurrentHashMap<>();
-    private volatile @Nullable BackgroundWork purge;
+    private final BackgroundWork background = new BackgroundWork(1);
 
     /**
      * The parts of a participant that TCC branches need.
@@ -66,12 +64,6 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             @Nullable Duration retention,
             List<ParticipantName> purged) {}
 
-    /** Receives each failure of a handler, which is {@code confirm} or {@code cancel}. */
-    @FunctionalInterface
-    interface FailureListener {
-        void onFailure(String name, String handler, Throwable failure);
-    }
-
     /**
      * Creates a runtime without resources.
      *
@@ -86,12 +78,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         this.managers = new TccManagers(
                 context.getAutowireCapableBeanFactory() instanceof ListableBeanFactory factory ? factory : context);
         this.values = new TccValues(SingletonSupplier.of(() -> Json.ofApplication(context))::obtain);
-        this.handlers = new TccHandlers(
-                context,
-                methods,
-                values,
-                (name, handler, failure) ->
-                        failureListeners.forEach(listener -> listener.onFailure(name, handler, failure)));
+        this.handlers = new TccHandlers(context, methods, values);
         this.resources = new TccResources(managers, handlers);
         this.components = SingletonSupplier.ofNullable(components);
     }
@@ -102,28 +89,19 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             contextless.get().check("the try of a TCC branch");
             return LocalTcc.run(method, managers.of(method), call);
         }
-        TccRouter router = resources.register(method, participant(method));
-        try (Enlistment enlistment = participant(method)
+        ParticipantComponents participant = components.get();
+        if (participant == null) {
+            throw method.invalid("needs a DataSource bean for its records", "Configure a DataSource.");
+        }
+        TccRouter router = resources.register(method, participant);
+        TccResource resource = Objects.requireNonNull(router.primary());
+        try (Enlistment enlistment = participant
                 .enlister()
                 .enlist(router, "the TCC branch '" + method.name() + "'")
                 .orElseThrow()) {
-            return new TccTry(
-                            method,
-                            Objects.requireNonNull(router.primary()),
-                            values,
-                            enlistment,
-                            call,
-                            participant(method).guards())
+            return new TccTry(method, resource, values, enlistment, call, participant.guards())
                     .run(handlers.threadContext());
         }
-    }
-
-    private ParticipantComponents participant(TccMethod method) {
-        ParticipantComponents available = components.get();
-        if (available == null) {
-            throw method.invalid("needs a DataSource bean for its records", "Configure a DataSource.");
-        }
-        return available;
     }
 
     @Override
@@ -141,9 +119,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         handlers.threadContext();
         Duration retention = participant.retention();
         if (retention != null) {
-            BackgroundWork work = new BackgroundWork(1);
-            purge = work;
-            work.repeat("purge closed TCC records", Purge.TICK, () -> tables().forEach(
+            background.repeat("purge closed TCC records", Purge.TICK, () -> tables().forEach(
                             table -> purges.computeIfAbsent(table, added -> newPurge(added, retention))
                                     .runIfDue()));
         }
@@ -180,8 +156,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         return List.copyOf(purges.values());
     }
 
-    void onFailure(FailureListener listener) {
-        failureListeners.add(listener);
+    void onFailure(TccHandlers.FailureListener listener) {
+        handlers.onFailure(listener);
     }
 
     /** Counts the open branches of the last scans. */
@@ -204,9 +180,6 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             resource.scan().close();
             resource.running().close();
         });
-        BackgroundWork work = purge;
-        if (work != null) {
-            work.close();
-        }
+        background.close();
     }
 }
