@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -29,18 +29,14 @@ final class Entities {
     private static final boolean SPRING_ORM =
             ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder", Entities.class.getClassLoader());
 
-    /** Reads the id of an entity or of its proxy, without loading it. */
-    private interface IdReader {
-        @Nullable
-        Object idOf(Object entity);
-    }
+    /** For each entity class, what reads the id of an entity or of its proxy without loading it. */
+    private final SingletonSupplier<Map<Class<?>, Function<Object, @Nullable Object>>> types;
 
-    private final SingletonSupplier<Map<Class<?>, IdReader>> types;
-    private final BeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private final Map<Class<?>, String[]> beanNames = new ConcurrentHashMap<>();
 
-    Entities(BeanFactory beans) {
-        this.beans = beans instanceof ConfigurableApplicationContext context ? context.getBeanFactory() : beans;
+    Entities(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
         this.types = SingletonSupplier.of(() -> JPA ? Jpa.entityTypes(beans) : Map.of());
     }
 
@@ -57,12 +53,10 @@ final class Entities {
     @SuppressWarnings("ReferenceEquality") // A value may equal a bean.
     @Nullable
     String beanName(Object value) {
-        if (beans instanceof ConfigurableListableBeanFactory factory) {
-            for (String name : namesForType(factory, value)) {
-                Object bean = factory.getSingleton(name);
-                if (bean == value || (bean != null && AopProxyUtils.getSingletonTarget(bean) == value)) {
-                    return name;
-                }
+        for (String name : namesForType(value)) {
+            Object bean = beans.getSingleton(name);
+            if (bean == value || (bean != null && AopProxyUtils.getSingletonTarget(bean) == value)) {
+                return name;
             }
         }
         return null;
@@ -71,18 +65,17 @@ final class Entities {
     /** Whether the value is a singleton bean, or has the class of a bean with a scope such as a request. */
     boolean isService(Object value) {
         return beanName(value) != null
-                || (beans instanceof ConfigurableListableBeanFactory factory
-                        && Stream.of(namesForType(factory, value))
-                                .anyMatch(name -> !factory.isSingleton(name) && !factory.isPrototype(name)));
+                || Stream.of(namesForType(value))
+                        .anyMatch(name -> !beans.isSingleton(name) && !beans.isPrototype(name));
     }
 
     /** A string, a list or a constant is a value, even if it is a bean. */
-    private String[] namesForType(ConfigurableListableBeanFactory factory, Object value) {
+    private String[] namesForType(Object value) {
         return beanNames.computeIfAbsent(
                 value.getClass(),
                 type -> ValueComparison.isJdkClass(type) || value instanceof Enum
                         ? new String[0]
-                        : factory.getBeanNamesForType(type, true, false));
+                        : beans.getBeanNamesForType(type, true, false));
     }
 
     /** Returns what identifies an entity that has an id, or an entity's collection; otherwise null. */
@@ -92,7 +85,7 @@ final class Entities {
         if (type == null) {
             return PersistenceContexts.HIBERNATE ? LazyLoads.reference(value) : null;
         }
-        Object id = types.obtain().getOrDefault(type, entity -> null).idOf(value);
+        Object id = types.obtain().getOrDefault(type, entity -> null).apply(value);
         // A generated id of a primitive type is 0 until the entity is persisted.
         return id == null || id.equals(0L) || id.equals(0) ? null : List.of(type.getSimpleName(), id);
     }
@@ -134,8 +127,8 @@ final class Entities {
                     });
         }
 
-        static Map<Class<?>, IdReader> entityTypes(BeanFactory beans) {
-            Map<Class<?>, IdReader> types = new HashMap<>();
+        static Map<Class<?>, Function<Object, @Nullable Object>> entityTypes(BeanFactory beans) {
+            Map<Class<?>, Function<Object, @Nullable Object>> types = new HashMap<>();
             for (EntityManagerFactory factory : beans.getBeanProvider(EntityManagerFactory.class)) {
                 PersistenceUnitUtil ids = factory.getPersistenceUnitUtil();
                 factory.getMetamodel().getEntities().stream()

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.http.ResponseEntity;
@@ -33,7 +33,7 @@ import org.springframework.messaging.support.GenericMessage;
 class StoredFormatTest {
 
     private static final TransactionId TRANSACTION = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
-    private static final Entities ENTITIES = new Entities(new StaticListableBeanFactory());
+    private static final Entities ENTITIES = new Entities(new DefaultListableBeanFactory());
 
     private final Properties golden = PropertiesLoaderUtils.loadAllProperties("golden/idempotency.properties");
     private final StoredResults results =
@@ -89,17 +89,18 @@ class StoredFormatTest {
         assertThat(new Fingerprint(cycle, ENTITIES).afterCall()).startsWith(golden.getProperty("second.cycle"));
     }
 
-    @Test
+    /** Static, because the fingerprint of an inner class includes its enclosing instance. */
     @SuppressWarnings("JavaUtilDate") // Libraries such as Hutool extend Date.
-    void subclassOfDateIsComparedByItsTime() {
-        class DateTime extends Date {
-            private static final long serialVersionUID = 1L;
+    private static final class DateTime extends Date {
+        private static final long serialVersionUID = 1L;
 
-            DateTime(long millis) {
-                super(millis);
-            }
+        DateTime(long millis) {
+            super(millis);
         }
+    }
 
+    @Test
+    void subclassOfDateIsComparedByItsTime() {
         assertThat(new Fingerprint(Arrays.asList(new DateTime(1)), ENTITIES).afterCall())
                 .isEqualTo(new Fingerprint(Arrays.asList(new DateTime(1)), ENTITIES).afterCall())
                 .isNotEqualTo(new Fingerprint(Arrays.asList(new DateTime(2)), ENTITIES).afterCall());
