@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.participant.internal.support.Supertypes;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +23,7 @@ final class Failures {
 
     /** Whether the result of a call is an error. */
     static boolean isFailure(@Nullable Object result) {
-        return result != null && Payloads.supertypes(result.getClass()).anyMatch(type -> isFailure(type, result));
+        return result != null && Supertypes.of(result.getClass()).anyMatch(type -> isFailure(type, result));
     }
 
     private static boolean isFailure(Class<?> type, Object value) {
@@ -43,8 +44,8 @@ final class Failures {
     /** Whether the servlet response among the arguments, or that of the thread's request, has an error status. */
     static boolean hasErrorStatus(List<@Nullable Object> arguments) {
         return Stream.concat(arguments.stream(), Stream.ofNullable(WEB ? Web.response() : null))
-                .anyMatch(value -> value != null
-                        && Payloads.supertypes(value.getClass()).anyMatch(type -> hasErrorStatus(type, value)));
+                .anyMatch(value ->
+                        value != null && Supertypes.of(value.getClass()).anyMatch(type -> hasErrorStatus(type, value)));
     }
 
     private static boolean hasErrorStatus(Class<?> type, Object value) {

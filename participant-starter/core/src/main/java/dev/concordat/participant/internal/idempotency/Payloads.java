@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.internal.json.ValueComparison;
 import dev.concordat.participant.internal.support.ClassValues;
+import dev.concordat.participant.internal.support.Supertypes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,7 +114,7 @@ final class Payloads {
     private record Matches(List<Match> rules, boolean ignored) {}
 
     private static final ClassValue<Matches> MATCHES = ClassValues.of(type -> {
-        List<Class<?>> types = supertypes(type).distinct().toList();
+        List<Class<?>> types = Supertypes.of(type).distinct().toList();
         return new Matches(
                 RULES.stream()
                         .flatMap(rule -> types.stream()
@@ -163,7 +164,7 @@ final class Payloads {
         boolean byName = ValueComparison.isJdkClass(own)
                 || own.isHidden()
                 || Proxy.isProxyClass(own)
-                || supertypes(own)
+                || Supertypes.of(own)
                         .anyMatch(each -> AUTHENTICATION.matcher(each.getName()).matches());
         return byName ? ((Principal) value).getName() : value;
     }
@@ -246,11 +247,5 @@ final class Payloads {
         Method method = target.getClass().getMethod(name);
         method.setAccessible(true);
         return method.invoke(target);
-    }
-
-    static Stream<Class<?>> supertypes(Class<?> type) {
-        Stream<Class<?>> parents =
-                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
-        return Stream.concat(Stream.of(type), parents.flatMap(Payloads::supertypes));
     }
 }

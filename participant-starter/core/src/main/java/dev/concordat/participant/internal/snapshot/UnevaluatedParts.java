@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.annotation.LazyResults;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.support.LibraryMember;
+import dev.concordat.participant.internal.support.Supertypes;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.AbstractPersistentCollection;
 import org.hibernate.proxy.HibernateProxy;
@@ -76,7 +76,7 @@ final class UnevaluatedParts {
             "tools.jackson.");
 
     private static final ClassValue<Boolean> IS_LAZY = ClassValues.of(type -> {
-        List<String> names = supertypes(type).map(Class::getName).toList();
+        List<String> names = Supertypes.of(type).map(Class::getName).toList();
         boolean adHoc = type.isHidden() || type.isAnonymousClass();
         return LazyResults.isLazy(type)
                 || names.stream().anyMatch(LAZY_TYPES::contains)
@@ -114,7 +114,7 @@ final class UnevaluatedParts {
 
     /** Returns true if the value is unevaluated, and otherwise adds its parts to the search. */
     private boolean visit(Object value) {
-        if (PersistenceContexts.HIBERNATE && HibernateParts.isUninitialized(value)) {
+        if (PersistenceContexts.HIBERNATE && !Hibernate.isInitialized(value)) {
             return HibernateParts.canStillLoad(value);
         }
         if (IS_LAZY.get(value.getClass())
@@ -137,7 +137,7 @@ final class UnevaluatedParts {
         } else if (value instanceof CompletableFuture<?> future) {
             add(future.exceptionally(failure -> null).toCompletableFuture().join());
         } else {
-            addFields(PersistenceContexts.HIBERNATE ? HibernateParts.unproxy(value) : value);
+            addFields(PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value);
         }
         return false;
     }
@@ -173,27 +173,10 @@ final class UnevaluatedParts {
                 && !loaders.isEmpty();
     }
 
-    private static Stream<Class<?>> supertypes(@Nullable Class<?> type) {
-        return type == null
-                ? Stream.empty()
-                : Stream.concat(
-                        Stream.of(type),
-                        Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
-                                .flatMap(UnevaluatedParts::supertypes));
-    }
-
     /** Loaded only if Hibernate is on the class path. */
     private static final class HibernateParts {
 
         private HibernateParts() {}
-
-        static boolean isUninitialized(Object value) {
-            return !Hibernate.isInitialized(value);
-        }
-
-        static Object unproxy(Object value) {
-            return Hibernate.unproxy(value);
-        }
 
         /** Otherwise an access throws, so that the association can never show current data. */
         static boolean canStillLoad(Object value) {
