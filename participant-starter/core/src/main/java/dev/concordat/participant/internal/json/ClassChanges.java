@@ -39,18 +39,26 @@ final class ClassChanges {
      * The variants of one mapper.
      *
      * @param plain omits what the application's configuration omits
+     * @param explicit writes every property, so that a later reader can tell a null field from a new one
      * @param fields writes a value whose getter fails on a new field, or outside the request that stored it
      */
-    record Mappers(Json plain, JsonInspector inspector, Supplier<Json> fields) {
-        Mappers(Json plain, Json explicit) {
-            this(plain, explicit.inspector(), SingletonSupplier.of(() -> explicit.withAllFields()
-                    .withoutGetters())::obtain);
+    record Mappers(
+            Supplier<Json> plain, Supplier<Json> explicit, Supplier<JsonInspector> inspector, Supplier<Json> fields) {
+
+        static Mappers of(Supplier<Json> plain) {
+            Supplier<Json> explicit = SingletonSupplier.of(() -> plain.get().forChangingClasses())::obtain;
+            return new Mappers(
+                    plain,
+                    explicit,
+                    SingletonSupplier.of(() -> explicit.get().inspector())::obtain,
+                    SingletonSupplier.of(() -> explicit.get().withAllFields().withoutGetters())::obtain);
         }
     }
 
     private record LostValue(String path, String name, Object token) {}
 
     private final Mappers mappers;
+    private final JsonInspector inspector;
     private final BiFunction<Json, @Nullable Object, String> writer;
     private final Type type;
     private final @Nullable Object value;
@@ -77,17 +85,18 @@ final class ClassChanges {
             JsonInspector.Trace trace,
             @Nullable Object value) {
         this.mappers = mappers;
+        this.inspector = mappers.inspector().get();
         this.writer = writer;
         this.schemas = schema == null ? Map.of() : schema.fieldsByPointer(trace);
         this.type = type;
         this.value = value;
-        this.document = mappers.inspector().parse(text);
+        this.document = inspector.parse(text);
         this.trace = trace;
-        this.written = writeBack(mappers.inspector().withoutAnyGetters());
+        this.written = writeBack(inspector.withoutAnyGetters());
         this.unreadFields = new UnreadFields(
                 new JsonCensus(document),
                 written,
-                SingletonSupplier.of(() -> writeBack(mappers.plain()))::obtain,
+                SingletonSupplier.of(() -> writeBack(mappers.plain().get()))::obtain,
                 () -> getterFailed);
     }
 
@@ -105,7 +114,7 @@ final class ClassChanges {
             getterFailed = true;
             text = writer.apply(mappers.fields().get(), value);
         }
-        return new JsonCensus(mappers.inspector().parse(text));
+        return new JsonCensus(inspector.parse(text));
     }
 
     @SuppressWarnings("unchecked") // A parsed document has mutable maps of any value.
@@ -113,7 +122,7 @@ final class ClassChanges {
         Object token = JsonCensus.token(node);
         if (!types.isEmpty()
                 && (node == null || !written.valuesOf(name).containsKey(token))
-                && Notations.fits(node, types.get(0), mappers.inspector())) {
+                && Notations.fits(node, types.get(0), inspector)) {
             return;
         }
         List<Class<?>> elementTypes = types.stream().skip(1).toList();
@@ -191,8 +200,7 @@ final class ClassChanges {
                 objectIds.addAll(List.of(JsonCensus.token(content), JsonCensus.token(object)));
             } else if (!isMap && property == null) {
                 unread.put(field, content);
-            } else if (written.fieldsAt(path).containsKey(name)
-                    || (isMap && !mappers.inspector().isEnumAlias(field))) {
+            } else if (written.fieldsAt(path).containsKey(name) || (isMap && !inspector.isEnumAlias(field))) {
                 List<Class<?>> types = property != null
                         ? property.types()
                         : written.fieldsAt(path).containsKey(name) ? elementTypes : List.of();
@@ -233,12 +241,11 @@ final class ClassChanges {
 
     /** A field that differs each time it is written, such as an encrypted one, cannot be compared. */
     private Optional<String> findRetyped() {
-        Supplier<JsonCensus> again =
-                SingletonSupplier.of(() -> writeBack(mappers.inspector().withoutAnyGetters()))::obtain;
+        Supplier<JsonCensus> again = SingletonSupplier.of(() -> writeBack(inspector.withoutAnyGetters()))::obtain;
         Set<String> checked = new HashSet<>();
         return lost.stream()
                 .filter(each -> !objectIds.contains(each.token())
-                        && !mappers.inspector().isEnumAlias(each.token())
+                        && !inspector.isEnumAlias(each.token())
                         && checked.add(each.name())
                         && again.get().valuesOf(each.name()).equals(written.valuesOf(each.name())))
                 .map(LostValue::path)
@@ -254,9 +261,9 @@ final class ClassChanges {
         }
         object.put(missing, object.get(getter));
         try {
-            Json json = mappers.inspector().withoutAnyGetters();
+            Json json = inspector.withoutAnyGetters();
             String text = writer.apply(json, json.readNullable(DOCUMENTS.write(document), type));
-            return new JsonCensus(mappers.inspector().parse(text))
+            return new JsonCensus(inspector.parse(text))
                     .valuesOf(getter)
                     .containsKey(JsonCensus.token(object.get(getter)));
         } catch (JsonException otherType) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.json;
 
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.json.ClassChanges.Mappers;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonInspector;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,25 +26,12 @@ public final class ExactJson {
      * mapper's index, so it is still JSON for an older starter. The order is part of the stored format. The text ends with its
      * {@link StoredSchema}, which is whitespace too.
      */
-    private final List<Supplier<Json>> mappers;
-
-    /** The variant of each mapper that writes every property, so that a later reader can tell a null field from a new one. */
-    private final List<Supplier<Json>> explicitMappers;
-
-    private final List<Supplier<ClassChanges.Mappers>> inspectors;
+    private final List<Mappers> mappers;
 
     public ExactJson(Supplier<Json> json) {
         Supplier<Json> exact = SingletonSupplier.of(() -> json.get().withExactTimes())::obtain;
         Supplier<Json> complete = SingletonSupplier.of(() -> exact.get().withAllFields())::obtain;
-        this.mappers = List.of(json, exact, complete);
-        this.explicitMappers = mappers.stream()
-                .<Supplier<Json>>map(
-                        mapper -> SingletonSupplier.of(() -> mapper.get().forChangingClasses())::obtain)
-                .toList();
-        this.inspectors = IntStream.range(0, mappers.size())
-                .<Supplier<ClassChanges.Mappers>>mapToObj(i -> SingletonSupplier.of(() -> new ClassChanges.Mappers(
-                        mappers.get(i).get(), explicitMappers.get(i).get()))::obtain)
-                .toList();
+        this.mappers = List.of(Mappers.of(json), Mappers.of(exact), Mappers.of(complete));
     }
 
     /**
@@ -54,7 +41,8 @@ public final class ExactJson {
      */
     public @Nullable Object read(String text, Type type) {
         int index = text.length() - text.stripLeading().length();
-        Json json = explicitMappers.get(index).get();
+        Mappers variants = mappers.get(index);
+        Json json = variants.explicit().get();
         BiFunction<Json, @Nullable Object, String> writer = (mapper, value) -> write(mapper, index, value, type);
         try {
             Object value = json.readNullable(text, type);
@@ -63,8 +51,7 @@ public final class ExactJson {
             if (writesBack && schema == null) {
                 return value;
             }
-            ClassChanges.Mappers variants = inspectors.get(index).get();
-            JsonInspector.Trace trace = variants.inspector().trace(text, type);
+            JsonInspector.Trace trace = variants.inspector().get().trace(text, type);
             Optional<String> change = schema == null ? Optional.empty() : schema.findUnnamedChange(trace);
             if (change.isEmpty() && !(writesBack && StoredSchema.of(text, trace).equals(schema))) {
                 change = new ClassChanges(variants, writer, text, type, schema, trace, value).find();
@@ -111,15 +98,16 @@ public final class ExactJson {
         Optional<String> difference = Optional.empty();
         RuntimeException failure = null;
         for (int i = 0; i < mappers.size(); i++) {
-            for (Supplier<Json> writer : List.of(explicitMappers.get(i), mappers.get(i))) {
+            Mappers variants = mappers.get(i);
+            for (Supplier<Json> writer : List.of(variants.explicit(), variants.plain())) {
                 try {
                     Object plain = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
                     String text = write(writer.get(), i, plain, type);
                     // An older starter reads the text with this mapper.
-                    Json json = mappers.get(i).get();
+                    Json json = variants.plain().get();
                     difference = difference(json, name, value, json.readNullable(text, type));
                     if (difference.isEmpty()) {
-                        return " ".repeat(i) + text.strip() + schema(i, text, type);
+                        return " ".repeat(i) + text.strip() + schema(variants, text, type);
                     }
                 } catch (RuntimeException e) {
                     failure = failure == null ? e : failure;
@@ -139,9 +127,9 @@ public final class ExactJson {
                 failure);
     }
 
-    private String schema(int index, String text, Type type) {
+    private static String schema(Mappers variants, String text, Type type) {
         try {
-            return StoredSchema.of(text, inspectors.get(index).get().inspector().trace(text, type))
+            return StoredSchema.of(text, variants.inspector().get().trace(text, type))
                     .format();
         } catch (RuntimeException e) {
             LOG.debug(
