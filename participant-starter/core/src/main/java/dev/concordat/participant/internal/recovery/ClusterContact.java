@@ -21,13 +21,14 @@ public final class ClusterContact {
     private final Duration outageTimeout;
     private final LongSupplier nanoClock;
     private final InstantSource clock;
-    private volatile State state = new Open();
+    private volatile State state = new Unregistered();
 
     /**
-     * Runs before a branch begins while the coordinators are unreachable. They may be back and
-     * restored from a backup, and branches begun before the next scheduled renewal would then never be decided.
+     * Runs before the first branch, which may be before the application has started, and before each branch while the
+     * coordinators are unreachable. They may be back and restored from a backup, and branches begun before the next scheduled
+     * renewal would then never be decided.
      */
-    private volatile Runnable leaseRenewal = () -> {};
+    private final Runnable leaseRenewal;
 
     /** No new decision is ever made for a transaction created at or before this time. */
     private volatile Instant restoreCutoff = Instant.MIN;
@@ -53,16 +54,11 @@ public final class ClusterContact {
     private record Unreachable(long since) implements State {}
 
     /** Branches are refused once the coordinators are unreachable for {@code outageTimeout}; zero means never. */
-    ClusterContact(Duration outageTimeout, LongSupplier nanoClock, InstantSource clock) {
+    ClusterContact(Duration outageTimeout, Runnable leaseRenewal, LongSupplier nanoClock, InstantSource clock) {
         this.outageTimeout = outageTimeout;
+        this.leaseRenewal = leaseRenewal;
         this.nanoClock = nanoClock;
         this.clock = clock;
-    }
-
-    /** Runs {@code registration} before the first branch begins, which may be before the application has started. */
-    public void setInitialRegistration(Runnable registration) {
-        leaseRenewal = registration;
-        state = new Unregistered();
     }
 
     /** No branch may begin until a registration succeeds. */

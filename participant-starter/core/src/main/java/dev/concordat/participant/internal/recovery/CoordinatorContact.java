@@ -42,9 +42,8 @@ public final class CoordinatorContact {
     }
 
     private ClusterContact create(OwningCluster cluster) {
-        ClusterContact contact = new ClusterContact(outageTimeout, System::nanoTime, InstantSource.system());
-        contact.setInitialRegistration(() -> renewal.accept(cluster));
-        return contact;
+        return new ClusterContact(
+                outageTimeout, () -> renewal.accept(cluster), System::nanoTime, InstantSource.system());
     }
 
     /** Returns the reason why no branch should begin in this scope now, or null if one may. */

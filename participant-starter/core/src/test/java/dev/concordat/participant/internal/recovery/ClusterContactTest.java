@@ -11,7 +11,9 @@ class ClusterContactTest {
 
     private Instant wall = Instant.ofEpochSecond(1_800_000_000L);
     private long now = Long.MAX_VALUE - 5; // A clock that wraps, as nanoTime may.
-    private final ClusterContact contact = new ClusterContact(Duration.ofSeconds(30), () -> now, () -> wall);
+    private Runnable onRenewal = () -> {};
+    private final ClusterContact contact =
+            new ClusterContact(Duration.ofSeconds(30), () -> onRenewal.run(), () -> now, () -> wall);
 
     private void advance(long seconds) {
         now += Duration.ofSeconds(seconds).toNanos();
@@ -69,7 +71,7 @@ class ClusterContactTest {
 
     @Test
     void zeroLimitNeverRejectsBranchesForAnOutage() {
-        ClusterContact longTimeout = new ClusterContact(Duration.ZERO, () -> now, () -> wall);
+        ClusterContact longTimeout = new ClusterContact(Duration.ZERO, () -> {}, () -> now, () -> wall);
         longTimeout.onUnreachable();
         advance(100_000);
 
@@ -135,7 +137,7 @@ class ClusterContactTest {
     }
 
     private void registerWith(Runnable renewal) {
-        contact.setInitialRegistration(renewal);
+        onRenewal = renewal;
         contact.onRegistered(Duration.ZERO);
     }
 }

@@ -32,7 +32,7 @@ class LeaseTest {
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final ClusterContact contact =
-            new ClusterContact(Duration.ofNanos(1), System::nanoTime, InstantSource.system());
+            new ClusterContact(Duration.ofNanos(1), () -> {}, System::nanoTime, InstantSource.system());
     private final AtomicLong nanos = new AtomicLong();
     private volatile LeaseRequest request = new LeaseRequest("http://localhost:1", null);
     private final Lease lease = leaseOf(List.of("i-1"));
