@@ -14,7 +14,6 @@ public record Participation(String kind, String name, Status status, String reas
     public enum Status {
         PARTICIPATING("participates"),
         NOT_PARTICIPATING("does not participate"),
-        EXCLUDED("excluded"),
         UNKNOWN("unknown");
 
         private final String label;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.report;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -16,30 +16,21 @@ public final class UnsupportedClients implements Participation.Source {
     private static final String IMMEDIATE_WRITES =
             "its writes take effect immediately and stay when a global transaction aborts";
 
+    /** The name of each type, with the reason why it does not participate. */
+    private static final List<Map.Entry<String, String>> REASONS = List.of(
+            Map.entry("io.r2dbc.spi.ConnectionFactory", IMMEDIATE_WRITES + "; use JDBC or JPA in global transactions"),
+            Map.entry("com.mongodb.client.MongoClient", IMMEDIATE_WRITES),
+            Map.entry("org.springframework.data.redis.connection.RedisConnectionFactory", IMMEDIATE_WRITES));
+
     private final ListableBeanFactory beans;
-    private final Map<String, String> reasons;
 
     public UnsupportedClients(ListableBeanFactory beans) {
-        this(beans, defaultReasons());
-    }
-
-    /** {@code reasons} maps each type name to the reason why it does not participate. */
-    public UnsupportedClients(ListableBeanFactory beans, Map<String, String> reasons) {
         this.beans = beans;
-        this.reasons = reasons;
-    }
-
-    private static Map<String, String> defaultReasons() {
-        Map<String, String> defaults = new LinkedHashMap<>();
-        defaults.put("io.r2dbc.spi.ConnectionFactory", IMMEDIATE_WRITES + "; use JDBC or JPA in global transactions");
-        defaults.put("com.mongodb.client.MongoClient", IMMEDIATE_WRITES);
-        defaults.put("org.springframework.data.redis.connection.RedisConnectionFactory", IMMEDIATE_WRITES);
-        return defaults;
     }
 
     @Override
     public Iterable<Participation> all() {
-        return reasons.entrySet().stream()
+        return REASONS.stream()
                 .flatMap(entry -> ofType(entry.getKey(), entry.getValue()))
                 .toList();
     }

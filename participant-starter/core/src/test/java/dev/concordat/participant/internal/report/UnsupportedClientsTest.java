@@ -3,10 +3,10 @@ package dev.concordat.participant.internal.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.r2dbc.spi.ConnectionFactory;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.util.ClassUtils;
 
 /** Tests that clients that cannot participate are reported at startup. */
 class UnsupportedClientsTest {
@@ -28,7 +28,8 @@ class UnsupportedClientsTest {
 
     @Test
     void absentLibraryHasNoBeans() {
-        assertThat(new UnsupportedClients(beans, Map.of("no.such.Type", "none")).all())
-                .isEmpty();
+        assertThat(ClassUtils.isPresent("com.mongodb.client.MongoClient", null)).isFalse();
+
+        assertThat(new UnsupportedClients(beans).all()).isEmpty();
     }
 }
