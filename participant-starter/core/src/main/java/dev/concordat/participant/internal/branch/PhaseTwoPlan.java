@@ -128,12 +128,7 @@ public final class PhaseTwoPlan<R extends WireName> {
         if (action instanceof BranchAction.Retry<R> retry) {
             return new Step.Busy<>(retry.detail());
         }
-        if (action instanceof BranchAction.CommitPrepared
-                || action instanceof BranchAction.RollBackPrepared
-                || action instanceof BranchAction.WriteTombstone) {
-            return new Step.Perform<>(action, gid);
-        }
-        throw new IllegalStateException("no such move: " + action);
+        return new Step.Perform<>(action, gid);
     }
 
     /** Continues with the result of the action. */
