@@ -80,6 +80,23 @@ class AutoConfigurationTest {
     }
 
     @Test
+    void flagsAcceptEverySpellingThatTheBinderDoes() {
+        new WebApplicationContextRunner()
+                .withConfiguration(STARTER)
+                .withConfiguration(AutoConfigurations.of(LibraryHooksAutoConfiguration.class))
+                .withPropertyValues(
+                        "spring.application.name=trip",
+                        "concordat.coordinator.urls=" + ClosedPort.URL,
+                        "concordat.strict=on",
+                        "concordat.participant.snapshots=yes",
+                        "concordat.one-phase-commit=off")
+                .run(context -> assertThat(context)
+                        .hasBean("concordatContextlessPipelines")
+                        .hasBean("concordatSnapshotVaryFilter")
+                        .doesNotHaveBean("concordatOnePhasePostProcessor"));
+    }
+
+    @Test
     void disabledStarterRegistersOnlyATemplate() {
         configured.withPropertyValues("concordat.enabled=false").run(context -> assertThat(
                         context.getBeanDefinitionNames())

@@ -16,7 +16,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
 /** Registers the meters of an initiator, which need no database. */
@@ -44,7 +43,7 @@ class InitiatorMetricsAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnProperty("concordat.one-phase-commit")
+    @ConditionalOnFlag("concordat.one-phase-commit")
     @ConditionalOnMissingBean(name = "concordatOnePhaseMeters")
     MeterBinder concordatOnePhaseMeters(OnePhaseCommits commits) {
         ParticipantMetric metric = ParticipantMetric.ONE_PHASE_COMMITS;

@@ -64,7 +64,7 @@ class LibraryHooksAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        @ConditionalOnProperty(name = "concordat.strict", havingValue = "true")
+        @ConditionalOnFlag("concordat.strict")
         static ContextlessPipelines concordatContextlessPipelines() {
             return new ContextlessPipelines();
         }

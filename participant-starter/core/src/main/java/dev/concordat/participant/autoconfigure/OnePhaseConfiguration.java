@@ -9,7 +9,6 @@ import dev.concordat.participant.internal.properties.OnePhaseProperties;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -39,7 +38,7 @@ class OnePhaseConfiguration {
     }
 
     @Bean
-    @ConditionalOnProperty("concordat.one-phase-commit")
+    @ConditionalOnFlag("concordat.one-phase-commit")
     static OnePhasePostProcessor concordatOnePhasePostProcessor(ObjectProvider<GlobalTransactionalAdvisor> advisor) {
         return new OnePhasePostProcessor(advisor::getObject);
     }

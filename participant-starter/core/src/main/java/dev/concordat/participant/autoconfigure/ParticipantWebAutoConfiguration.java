@@ -63,7 +63,7 @@ class ParticipantWebAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnProperty(name = "concordat.participant.snapshots", havingValue = "true")
+    @ConditionalOnFlag("concordat.participant.snapshots")
     @ConditionalOnMissingBean(name = "concordatSnapshotVaryFilter")
     FilterRegistrationBean<SnapshotVaryFilter> concordatSnapshotVaryFilter() {
         return registration(new SnapshotVaryFilter(), FILTER_ORDER + 1);

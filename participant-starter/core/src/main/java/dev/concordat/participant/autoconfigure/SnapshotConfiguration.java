@@ -17,19 +17,13 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Configures consistent reads. */
 @Configuration(proxyBeanMethods = false)
@@ -45,7 +39,7 @@ class SnapshotConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    @Conditional(OnConsent.class)
+    @ConditionalOnFlag("concordat.participant.snapshots")
     SnapshotOrders concordatSnapshotOrders(
             Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources, StrictMode mode) {
         CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
@@ -88,20 +82,6 @@ class SnapshotConfiguration {
         @ConditionalOnMissingBean
         static EclipseLinkCacheGuard concordatEclipseLinkCacheGuard() {
             return new EclipseLinkCacheGuard();
-        }
-    }
-
-    /** Binds the property, because {@code @ConditionalOnProperty} does not take {@code on} or {@code yes} for true. */
-    static final class OnConsent extends SpringBootCondition {
-
-        private static final String PROPERTY = "concordat.participant.snapshots";
-
-        @Override
-        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            boolean consents = Boolean.TRUE.equals(Binder.get(context.getEnvironment())
-                    .bind(PROPERTY, Boolean.class)
-                    .orElse(false));
-            return new ConditionOutcome(consents, PROPERTY + " is " + consents);
         }
     }
 }
