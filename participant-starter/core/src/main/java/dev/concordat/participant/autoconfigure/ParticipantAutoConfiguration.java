@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -104,7 +103,7 @@ class ParticipantAutoConfiguration {
     @Bean
     @ConditionalOnBean(BranchResourceView.class)
     Databases concordatDatabases() {
-        return new Databases(new ConnectionMetadataCache());
+        return new Databases();
     }
 
     /** One gate for all databases, because the databases of a server share its slots. */
@@ -129,7 +128,7 @@ class ParticipantAutoConfiguration {
             ConcordatProperties properties,
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         DataSourceRegistry dataSources = new DataSourceRegistry(
-                databases.getIfAvailable(() -> new Databases(new ConnectionMetadataCache())),
+                databases.getIfAvailable(Databases::new),
                 (phaseTwo, connections) -> new JdbcResource(
                         phaseTwo,
                         identity.owner(),

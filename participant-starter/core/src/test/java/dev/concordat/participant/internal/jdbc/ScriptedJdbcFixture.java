@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
@@ -50,7 +49,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
             .withIdentity(1, "app", false)
             .returnValue("insert into note", 1);
 
-    public final Databases databases = new Databases(new ConnectionMetadataCache());
+    public final Databases databases = new Databases();
     /** A setting that a test may change before the first statement. */
     public Duration lockTimeout = Duration.ofSeconds(10);
 
@@ -74,7 +73,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
                 "bank",
                 server,
                 () -> {},
-                databases.metadataCache(),
+                databases.dialects(),
                 phaseTwo -> new JdbcResource(
                         phaseTwo,
                         JdbcFixture.OWNER,

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
@@ -17,8 +16,7 @@ public abstract class TwoDatabasesFixture {
     static final TransactionId ID = TransactionId.of(1, new byte[10]);
     public static final String IDENTITY_QUERY = "pg_database d";
 
-    final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
-    public final Databases databases = new Databases(introductions);
+    public final Databases databases = new Databases();
     public final ScriptedDatabase orders = server(1, "app", false);
     public final ScriptedDatabase stock = server(2, "app", false);
 
@@ -31,7 +29,7 @@ public abstract class TwoDatabasesFixture {
                 source,
                 server,
                 () -> {},
-                introductions,
+                databases.dialects(),
                 phaseTwo -> JdbcDefaults.resource(
                         phaseTwo,
                         JdbcFixture.OWNER,

@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.PostgresServer;
@@ -36,7 +35,7 @@ class SessionResetIT {
                 new BranchEnlistment(
                         () -> new BranchSettings(
                                 JdbcFixture.OWNER, Duration.ZERO, false, PrepareMode.ON_RETURN, WaitReporter.NONE),
-                        () -> new Databases(new ConnectionMetadataCache()),
+                        Databases::new,
                         JdbcDefaults::callbacks,
                         () -> outside,
                         IndependentPackages.DEFAULTS),

@@ -10,6 +10,7 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
@@ -109,7 +110,7 @@ class ClonedDatabaseIT {
 
     private String originTag() throws SQLException {
         try (Connection connection = database.connect()) {
-            return new ConnectionMetadataCache().of(connection).database().tag();
+            return new Dialects().metadata(connection).database().tag();
         }
     }
 

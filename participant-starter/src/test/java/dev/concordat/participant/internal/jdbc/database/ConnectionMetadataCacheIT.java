@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.PostgresServer;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests identifying the database behind a connection, against a real server. */
 class ConnectionMetadataCacheIT {
 
-    private final ConnectionMetadataCache metadataCache = new ConnectionMetadataCache();
+    private final Dialects dialects = new Dialects();
     private final Database database = PostgresServer.shared().createDatabase();
 
     @Test
@@ -24,12 +25,12 @@ class ConnectionMetadataCacheIT {
         try (Connection one = database.connect();
                 Connection two = database.connect();
                 Connection other = PostgresServer.shared().createDatabase().connect()) {
-            DatabaseIdentity identity = metadataCache.of(one).database();
+            DatabaseIdentity identity = dialects.metadata(one).database();
 
-            assertThat(metadataCache.of(two).database()).isEqualTo(identity);
-            assertThat(metadataCache.of(other).database().server()).isEqualTo(identity.server());
-            assertThat(metadataCache.of(other).database()).isNotEqualTo(identity);
-            assertThat(metadataCache.of(other).database().tag()).isNotEqualTo(identity.tag());
+            assertThat(dialects.metadata(two).database()).isEqualTo(identity);
+            assertThat(dialects.metadata(other).database().server()).isEqualTo(identity.server());
+            assertThat(dialects.metadata(other).database()).isNotEqualTo(identity);
+            assertThat(dialects.metadata(other).database().tag()).isNotEqualTo(identity.tag());
             assertThat(identity.tag()).matches("d[0-9a-z]{5}");
         }
     }
@@ -37,10 +38,10 @@ class ConnectionMetadataCacheIT {
     @Test
     void connectionIsQueriedOnce() throws Exception {
         try (Connection connection = database.connect()) {
-            ConnectionMetadata first = metadataCache.of(connection);
+            ConnectionMetadata first = dialects.metadata(connection);
             execute(connection, "set lock_timeout = '7s'");
 
-            assertThat(metadataCache.of(connection)).isSameAs(first);
+            assertThat(dialects.metadata(connection)).isSameAs(first);
             assertThat(first.role()).isEqualTo(database.user());
             assertThat(first.superuser()).isFalse();
             assertThat(first.lockTimeout()).isEqualTo("0");
@@ -55,7 +56,7 @@ class ConnectionMetadataCacheIT {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             connection.setAutoCommit(false);
 
-            metadataCache.of(connection);
+            dialects.metadata(connection);
             execute(other, "insert into seen values (1)");
 
             assertThat(connection.getAutoCommit()).isFalse();
@@ -70,7 +71,7 @@ class ConnectionMetadataCacheIT {
             connection.setAutoCommit(false);
             execute(connection, "insert into kept values (1)");
 
-            metadataCache.of(connection);
+            dialects.metadata(connection);
             connection.rollback();
 
             assertThat(count(connection, "kept")).isZero();
@@ -86,13 +87,13 @@ class ConnectionMetadataCacheIT {
             try (Connection one = first.connect();
                     Connection two = first.connect();
                     Connection other = second.connect()) {
-                DatabaseIdentity identity = metadataCache.of(one).database();
+                DatabaseIdentity identity = dialects.metadata(one).database();
                 two.setAutoCommit(false);
                 execute(two, "create table open_here (id int)");
 
                 assertThat(identity.server()).startsWith("started ");
-                assertThat(metadataCache.of(two).database()).isEqualTo(identity);
-                assertThat(metadataCache.of(other).database()).isNotEqualTo(identity);
+                assertThat(dialects.metadata(two).database()).isEqualTo(identity);
+                assertThat(dialects.metadata(other).database()).isNotEqualTo(identity);
                 assertThat(count(two, "open_here")).isZero();
             }
         }

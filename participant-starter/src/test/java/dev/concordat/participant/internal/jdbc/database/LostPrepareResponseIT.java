@@ -73,13 +73,12 @@ class LostPrepareResponseIT {
     }
 
     private void work(boolean prepareArrives) throws SQLException {
-        ConnectionMetadataCache metadataCache = new ConnectionMetadataCache();
-        Databases databases = new Databases(metadataCache);
+        Databases databases = new Databases();
         databases.add(new ParticipatingDatabase(
                 "bank",
                 plain,
                 () -> {},
-                metadataCache,
+                databases.dialects(),
                 phaseTwo -> JdbcDefaults.resource(
                         phaseTwo, OWNER, new JdbcFenceJournal(phaseTwo, OWNER, Duration.ofMillis(200)), callbacks),
                 transaction -> null));

@@ -18,7 +18,6 @@ import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
@@ -71,12 +70,12 @@ final class XaFixture implements AutoCloseable {
         }
         plain.execute("create table if not exists note (text varchar(64) primary key, n int not null default 0)");
         DeferredCallbacks callbacks = JdbcDefaults.callbacks();
-        Databases databases = new Databases(new ConnectionMetadataCache());
+        Databases databases = new Databases();
         ParticipatingDatabase participating = new ParticipatingDatabase(
                 "bank",
                 phaseTwo,
                 () -> {},
-                databases.metadataCache(),
+                databases.dialects(),
                 connections -> new JdbcResource(
                         connections,
                         owner,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PlanCost;
@@ -137,7 +137,7 @@ class CatalogQueriesIT {
         // This one is assembled at run time.
         ScriptedDatabase recorder = new ScriptedDatabase("app").withIdentity(1, "app", false);
         try (Connection connection = recorder.getConnection()) {
-            new ConnectionMetadataCache().of(connection);
+            new Dialects().metadata(connection);
         }
         queries.addAll(recorder.sent());
         return queries;

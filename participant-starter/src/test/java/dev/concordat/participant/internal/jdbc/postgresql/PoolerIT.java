@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
@@ -102,7 +102,7 @@ class PoolerIT {
 
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
-            ConnectionMetadata metadata = new ConnectionMetadataCache().of(connection);
+            ConnectionMetadata metadata = new Dialects().metadata(connection);
             assertThat(metadata.pooled()).isTrue();
             try (ResultSet row = statement.executeQuery("select pg_backend_pid()")) {
                 assertThat(row.next()).isTrue();
@@ -116,7 +116,7 @@ class PoolerIT {
     @Test
     void withoutAPoolerTheDriverKnowsTheProcess() throws Exception {
         try (Connection connection = database.connect()) {
-            assertThat(new ConnectionMetadataCache().of(connection).pooled()).isFalse();
+            assertThat(new Dialects().metadata(connection).pooled()).isFalse();
         }
     }
 }

@@ -25,7 +25,7 @@ record SnapshotLookup(ParticipantName participant, Databases databases) {
                     "participant '" + participant + "' is not in the snapshot. It must be named in the"
                             + " method's snapshot attribute, and consent with concordat.participant.snapshots=true");
         }
-        ConnectionMetadata metadata = databases.metadataCache().of(connection);
+        ConnectionMetadata metadata = databases.dialects().metadata(connection);
         String prefix = SnapshotSession.handlePrefix(metadata);
         for (SnapshotHeader.Handle handle : own) {
             if (handle.value().startsWith(prefix)) {
@@ -45,7 +45,7 @@ record SnapshotLookup(ParticipantName participant, Databases databases) {
 
     /** Returns the session that executes statements in place of the connection. */
     SnapshotSession session(BranchScope scope, Connection connection) throws SQLException {
-        ConnectionMetadata metadata = databases.metadataCache().of(connection);
+        ConnectionMetadata metadata = databases.dialects().metadata(connection);
         SnapshotSession session =
                 databases.snapshots().get(SnapshotSession.handlePrefix(metadata) + handle(scope, connection));
         if (session == null) {

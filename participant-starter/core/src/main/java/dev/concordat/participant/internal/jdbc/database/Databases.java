@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.resource.DefaultResource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,7 +19,7 @@ public final class Databases {
 
     private static final int VALIDATION_SECONDS = 5;
 
-    private final ConnectionMetadataCache metadataCache;
+    private final Dialects dialects = new Dialects();
     private final List<ParticipatingDatabase> all = new CopyOnWriteArrayList<>();
     private final List<ParticipatingDatabase> readers = new CopyOnWriteArrayList<>();
     private final DatabaseTopology topology = new DatabaseTopology(all);
@@ -51,14 +52,9 @@ public final class Databases {
         record NotFound(String reason) implements Location {}
     }
 
-    /** Creates an empty registry. */
-    public Databases(ConnectionMetadataCache metadataCache) {
-        this.metadataCache = metadataCache;
-    }
-
-    /** Returns the cache that identifies a connection's database and role. */
-    public ConnectionMetadataCache metadataCache() {
-        return metadataCache;
+    /** Returns the dialects whose caches identify a connection's database and role. */
+    public Dialects dialects() {
+        return dialects;
     }
 
     /** Sets the action that runs when phase two cannot finish a connection's branches: logins may have changed. */
@@ -126,7 +122,7 @@ public final class Databases {
 
     /** Finds the database that this connection has actually reached, regardless of its DataSource. */
     public Location locate(Connection connection) throws SQLException {
-        ConnectionMetadata metadata = metadataCache.of(connection);
+        ConnectionMetadata metadata = dialects.metadata(connection);
         for (ParticipatingDatabase reader : readers) {
             if (reader.sharesOriginWith(metadata.database())
                     && reader.metadata()

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,7 +57,7 @@ public final class ParticipatingDatabase {
             String source,
             DataSource connections,
             Runnable reconnect,
-            ConnectionMetadataCache metadataCache,
+            Dialects dialects,
             Function<DataSource, JdbcResource> factory,
             AdmissionCheck admissionCheck) {
         this.source = source;
@@ -67,7 +68,7 @@ public final class ParticipatingDatabase {
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 try {
-                    onConnection(metadataCache.current(connection));
+                    onConnection(dialects.of(connection).metadata(connection, true));
                     return connection;
                 } catch (SQLException | RuntimeException e) {
                     connection.close();

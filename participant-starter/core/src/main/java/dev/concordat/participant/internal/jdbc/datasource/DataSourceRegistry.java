@@ -148,7 +148,7 @@ public final class DataSourceRegistry implements DisposableBean {
                 source,
                 connections.dataSource(),
                 connections::reconnect,
-                databases.metadataCache(),
+                databases.dialects(),
                 phaseTwo -> resourceFactory.resource(phaseTwo, connections.applicationPoolSize()),
                 scope -> {
                     if (!verified) {

@@ -176,7 +176,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
 
     /** Only the server of phase two is known to show the commits for which the cut has waited. */
     private ConnectionMetadata requirePrimary(DatabaseEntry entry, Connection connection) throws SQLException {
-        ConnectionMetadata metadata = registry.databases().metadataCache().of(connection);
+        ConnectionMetadata metadata = registry.databases().dialects().metadata(connection);
         boolean known = entry.database().connectsTo(metadata.database());
         if (metadata.standby()
                 || !(known || entry.database().fetchMetadata().database().equals(metadata.database()))) {

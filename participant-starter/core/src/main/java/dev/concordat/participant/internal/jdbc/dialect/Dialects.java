@@ -35,6 +35,16 @@ public final class Dialects {
         return forProduct(metaData == null ? null : metaData.getDatabaseProductName());
     }
 
+    /**
+     * Returns the connection's database and role, by one query per physical connection and none per branch.
+     * {@link ConnectionMetadata#standby} may be out of date.
+     *
+     * @throws SQLException if the server does not respond or is not a supported product
+     */
+    public ConnectionMetadata metadata(Connection connection) throws SQLException {
+        return of(connection).metadata(connection, false);
+    }
+
     Optional<Dialect> forProduct(@Nullable String product) {
         return all.stream()
                 .filter(dialect -> product != null && dialect.isProduct(product))

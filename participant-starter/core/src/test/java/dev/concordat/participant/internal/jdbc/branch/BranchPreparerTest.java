@@ -237,7 +237,7 @@ class BranchPreparerTest {
                 "stock",
                 stock,
                 () -> {},
-                fixture.databases.metadataCache(),
+                fixture.databases.dialects(),
                 phaseTwo -> JdbcDefaults.resource(
                         phaseTwo,
                         JdbcFixture.OWNER,

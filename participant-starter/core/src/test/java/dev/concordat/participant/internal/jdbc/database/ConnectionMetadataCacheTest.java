@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,15 +16,15 @@ class ConnectionMetadataCacheTest {
     private static final String ALLOWED = "has_function_privilege";
 
     private final ScriptedDatabase server = new ScriptedDatabase("app").withIdentity(1, "app", false);
-    private final ConnectionMetadataCache metadataCache = new ConnectionMetadataCache();
+    private final Dialects dialects = new Dialects();
     private final Connection connection = server.getConnection();
 
     @Test
     void connectionIsQueriedOnceAndOutsideAnyTransaction() throws SQLException {
         connection.setAutoCommit(false);
 
-        assertThat(metadataCache.of(connection).name()).isEqualTo("db1");
-        metadataCache.of(connection);
+        assertThat(dialects.metadata(connection).name()).isEqualTo("db1");
+        dialects.metadata(connection);
 
         assertThat(server.sent()).hasSize(1);
         assertThat(connection.getAutoCommit()).isFalse();
@@ -35,7 +36,7 @@ class ConnectionMetadataCacheTest {
     void usesTheStartTimeIfTheIdentifierIsUnavailable() throws SQLException {
         server.failOn("pg_control_system", "42501");
 
-        metadataCache.of(connection);
+        dialects.metadata(connection);
 
         assertThat(server.sent()).hasSize(2).last().asString().contains("pg_postmaster_start_time");
     }
@@ -44,7 +45,7 @@ class ConnectionMetadataCacheTest {
     void otherFailuresArePropagated() {
         server.failOn("pg_control_system", "08006");
 
-        assertThatThrownBy(() -> metadataCache.of(connection)).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> dialects.metadata(connection)).isInstanceOf(SQLException.class);
     }
 
     /** A failing query would fail the transaction. */
@@ -56,7 +57,7 @@ class ConnectionMetadataCacheTest {
         }
         server.returnValue(ALLOWED, false);
 
-        metadataCache.of(connection);
+        dialects.metadata(connection);
 
         assertThat(server.sent()).last().asString().contains("pg_postmaster_start_time");
         assertThat(server.sent()).noneMatch(sql -> sql.contains("from pg_catalog.pg_control_system())"));
@@ -70,14 +71,14 @@ class ConnectionMetadataCacheTest {
         }
         server.returnValue(ALLOWED, true);
 
-        metadataCache.of(connection);
+        dialects.metadata(connection);
 
         assertThat(server.sent()).last().asString().contains("from pg_catalog.pg_control_system())");
     }
 
     @Test
     void failsIfTheServerReturnsNoIdentity() {
-        assertThatThrownBy(() -> metadataCache.of(new ScriptedDatabase("app").getConnection()))
+        assertThatThrownBy(() -> dialects.metadata(new ScriptedDatabase("app").getConnection()))
                 .hasMessageContaining("did not return the identity of the database");
     }
 }

@@ -12,7 +12,6 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -45,7 +44,7 @@ class CredentialRotationTest {
     private final List<Integer> sizes = new ArrayList<>();
     private final SlotAllocator slots =
             new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50));
-    private final Databases databases = new Databases(new ConnectionMetadataCache());
+    private final Databases databases = new Databases();
     private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,
             (phaseTwo, connections) -> {

@@ -21,7 +21,6 @@ import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -49,7 +48,7 @@ class DataSourceRegistryTest {
     private final HeldTransactions held = mock();
     private final SlotAllocator slots =
             new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50));
-    private final Databases databases = new Databases(new ConnectionMetadataCache());
+    private final Databases databases = new Databases();
     private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,
             (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), JdbcDefaults.callbacks(), held, slots),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
@@ -26,7 +25,7 @@ class InactiveScopeDataSourceTest {
     private static final BranchKey KEY = new BranchKey(TransactionId.of(0, new byte[10]), new BranchId("1"));
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-    private final Databases databases = new Databases(new ConnectionMetadataCache());
+    private final Databases databases = new Databases();
     private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,
             (phaseTwo, connections) -> {
