@@ -21,7 +21,6 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.TestDefaults;
@@ -64,7 +63,7 @@ final class XaFixture implements AutoCloseable {
         this.phaseTwo = pool(database);
         this.plain = new JdbcTemplate(phaseTwo);
         try {
-            new FenceSchema(phaseTwo).ensure();
+            new MySqlDialect().fence(phaseTwo).create();
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

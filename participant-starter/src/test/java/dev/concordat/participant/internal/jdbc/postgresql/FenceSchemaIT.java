@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
-import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.ArrayList;
@@ -31,10 +31,10 @@ class FenceSchemaIT {
 
     @Test
     void missingTableIsCreatedOnce() throws Exception {
-        FenceSchema schema = new FenceSchema(owner);
+        FenceStore schema = new PostgresDialect().fence(owner);
 
-        assertThat(schema.ensure()).isTrue();
-        assertThat(schema.ensure()).isFalse();
+        assertThat(schema.create()).isTrue();
+        assertThat(schema.create()).isFalse();
         assertThat(indexes()).contains("concordat_fence_pkey", "concordat_fence_created_at");
     }
 
@@ -42,13 +42,13 @@ class FenceSchemaIT {
     void existingTableIsUnchanged() throws Exception {
         jdbc.execute("create table concordat_fence (somebody_elses text)");
 
-        assertThat(new FenceSchema(owner).ensure()).isFalse();
+        assertThat(new PostgresDialect().fence(owner).create()).isFalse();
         assertThat(indexes()).isEmpty();
     }
 
     @Test
     void severalInstancesCreateTheTableConcurrently() throws Exception {
-        createConcurrently(() -> new FenceSchema(owner).ensure());
+        createConcurrently(() -> new PostgresDialect().fence(owner).create());
     }
 
     @Test
@@ -60,7 +60,7 @@ class FenceSchemaIT {
                 foreign = turn[0]++ % 2 == 0;
             }
             if (!foreign) {
-                new FenceSchema(owner).ensure();
+                new PostgresDialect().fence(owner).create();
                 return null;
             }
             try {
@@ -103,8 +103,9 @@ class FenceSchemaIT {
         jdbc.execute("create schema locked; revoke create on schema locked from current_user");
         jdbc.execute("alter database " + database.name() + " set search_path = locked");
 
-        MissingFenceException missing =
-                catchThrowableOfType(MissingFenceException.class, () -> new FenceSchema(owner).ensure());
+        MissingFenceException missing = catchThrowableOfType(
+                MissingFenceException.class,
+                () -> new PostgresDialect().fence(owner).create());
 
         assertThat(missing).hasMessageContaining("the role " + database.user() + " cannot create it");
         assertThat(missing.remedySql())
@@ -113,7 +114,7 @@ class FenceSchemaIT {
         jdbc.execute("grant create on schema locked to current_user");
         jdbc.execute(missing.remedySql());
         jdbc.execute("revoke create on schema locked from current_user");
-        assertThat(new FenceSchema(owner).ensure()).isFalse();
+        assertThat(new PostgresDialect().fence(owner).create()).isFalse();
     }
 
     @Test

@@ -3,9 +3,11 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
-import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.StartupRecovery;
@@ -20,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.dao.DataAccessException;
 
 /**
  * Runs the startup steps for each participating database. When the database is first reached, before the application
@@ -92,11 +95,11 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
      * @throws UnfitDatabaseException if the fence table is missing and cannot be created
      */
     public void completeSchema(ParticipatingDatabase database) {
-        FenceSchema schema = new FenceSchema(database.phaseTwo());
+        DialectPart<FenceStore> fence = new DialectPart<>(database.phaseTwo(), Dialect::fence);
         if (settings.get().createsFence()) {
-            createFenceTable(schema);
+            createFenceTable(fence);
         }
-        schema.warnOfPublications();
+        warnOfPublications(fence);
     }
 
     /**
@@ -116,14 +119,14 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
         return true;
     }
 
-    private void createFenceTable(FenceSchema schema) {
+    private void createFenceTable(DialectPart<FenceStore> fence) {
         try {
-            ensure(schema);
+            ensure(fence);
         } catch (SQLException e) {
             LOG.warn("Could not create the fence table yet. Branches fail until it exists, problem={}", e.toString());
             BackgroundWork retry = new BackgroundWork(1);
             track(retry);
-            retry.repeat("create the fence table", settings.get().interval(), () -> retryCreation(schema, retry));
+            retry.repeat("create the fence table", settings.get().interval(), () -> retryCreation(fence, retry));
         }
     }
 
@@ -131,19 +134,19 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
         retries.add(work);
     }
 
-    private static void retryCreation(FenceSchema schema, BackgroundWork work) {
+    private static void retryCreation(DialectPart<FenceStore> fence, BackgroundWork work) {
         try {
-            ensure(schema);
-            schema.warnOfPublications();
+            ensure(fence);
+            warnOfPublications(fence);
             work.close();
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static void ensure(FenceSchema schema) throws SQLException {
+    private static void ensure(DialectPart<FenceStore> fence) throws SQLException {
         try {
-            if (schema.ensure()) {
+            if (fence.getOrCreate().create()) {
                 LOG.info("Created the table concordat_fence");
             }
         } catch (MissingFenceException e) {
@@ -154,6 +157,14 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
                             + " use " + FenceTable.FLYWAY_LOCATION + " (Flyway) or"
                             + " db/participant-liquibase/concordat-fence.xml (Liquibase), and set"
                             + " concordat.participant.initialize-schema=never.")));
+        }
+    }
+
+    private static void warnOfPublications(DialectPart<FenceStore> fence) {
+        try {
+            fence.getOrCreate().warnOfPublications();
+        } catch (SQLException | DataAccessException e) {
+            LOG.warn("Could not check whether a publication includes the fence table, problem={}", e.toString());
         }
     }
 

@@ -1,9 +1,13 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.ResultSetExtractor;
 
 /** Runs one statement without parameters. Unlike {@code JdbcTemplate}, it throws the driver's exceptions unchanged. */
@@ -27,6 +31,15 @@ public final class Sql {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             return extractor.extractData(rows);
+        }
+    }
+
+    /** Returns the text of a script in the migrations jar. */
+    public static String script(String path) {
+        try {
+            return new ClassPathResource(path, Sql.class.getClassLoader()).getContentAsString(StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -3,14 +3,10 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
-import org.springframework.core.io.ClassPathResource;
 
 /** Creates the fence table and the database's id. Each statement is idempotent, so instances need no lock. */
 final class MySqlFenceSchema {
@@ -95,12 +91,6 @@ final class MySqlFenceSchema {
 
     /** Returns the script without its comments. */
     private static String sql() {
-        try {
-            return new ClassPathResource(SCRIPT, MySqlFenceSchema.class.getClassLoader())
-                    .getContentAsString(StandardCharsets.UTF_8)
-                    .replaceAll("(?m)^--.*\\R", "");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Sql.script(SCRIPT).replaceAll("(?m)^--.*\\R", "");
     }
 }

@@ -6,19 +6,13 @@ import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Objects;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.dao.DataAccessException;
 
 /**
  * Creates the fence table if it is missing, and leaves an existing table unchanged, however it was created. Several
@@ -61,14 +55,7 @@ final class PostgresFenceSchema {
 
     /** Returns the statements that create the table. */
     static String sql() {
-        try (InputStream script = PostgresFenceSchema.class.getClassLoader().getResourceAsStream(SCRIPT)) {
-            return new String(
-                    Objects.requireNonNull(script, SCRIPT + " is not on the class path")
-                            .readAllBytes(),
-                    StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Sql.script(SCRIPT);
     }
 
     /**
@@ -101,18 +88,14 @@ final class PostgresFenceSchema {
      * table stops applying all changes at the first fence row; whether it has the table cannot be seen from here.
      */
     void warnOfPublications() {
-        try {
-            IndependentJdbc.of(dataSource).query(PUBLICATIONS, row -> {
-                LOG.warn(
-                        "A publication includes the table concordat_fence. A subscriber without that table stops"
-                                + " replicating at the first global transaction, and its slot retains WAL. Create the"
-                                + " table on every subscriber, or publish a list of tables, publication={}, sql={}",
-                        row.getString("pubname"),
-                        createTableSql(FenceLocation.inSchema(row.getString("schemaname"))));
-            });
-        } catch (DataAccessException e) {
-            LOG.warn("Could not check whether a publication includes the fence table, problem={}", e.toString());
-        }
+        IndependentJdbc.of(dataSource).query(PUBLICATIONS, row -> {
+            LOG.warn(
+                    "A publication includes the table concordat_fence. A subscriber without that table stops"
+                            + " replicating at the first global transaction, and its slot retains WAL. Create the"
+                            + " table on every subscriber, or publish a list of tables, publication={}, sql={}",
+                    row.getString("pubname"),
+                    createTableSql(FenceLocation.inSchema(row.getString("schemaname"))));
+        });
     }
 
     /** The script's CREATE TABLE statement on one line. */

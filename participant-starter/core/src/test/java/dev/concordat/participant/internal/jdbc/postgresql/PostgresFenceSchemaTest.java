@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
-import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -21,11 +21,11 @@ class PostgresFenceSchemaTest {
             .returnValue(PRESENT, "f")
             .returnValue("current_user", "app")
             .returnValue("current_schema", "orders");
-    private final FenceSchema schema = new FenceSchema(database);
+    private final FenceStore schema = new PostgresDialect().fence(database);
 
     @Test
     void missingTableIsCreatedInOneTransactionUnderALock() throws SQLException {
-        assertThat(schema.ensure()).isTrue();
+        assertThat(schema.create()).isTrue();
 
         assertThat(database.sent()).hasSize(5);
         assertThat(database.sent().get(1)).contains("lock_timeout", "pg_advisory_xact_lock");
@@ -37,7 +37,7 @@ class PostgresFenceSchemaTest {
     void existingTableIsUnchanged() throws SQLException {
         database.returnValue(PRESENT, "t");
 
-        assertThat(schema.ensure()).isFalse();
+        assertThat(schema.create()).isFalse();
 
         assertThat(database.sent()).hasSize(1);
     }
@@ -46,7 +46,7 @@ class PostgresFenceSchemaTest {
     void checksAgainAfterLosingARace() throws SQLException {
         database.failOn(CREATE, "42P07").once();
 
-        assertThat(schema.ensure()).isTrue();
+        assertThat(schema.create()).isTrue();
 
         assertThat(database.sent()).contains("rollback");
     }
@@ -55,7 +55,7 @@ class PostgresFenceSchemaTest {
     void givesUpAfterRepeatedlyLosingTheRace() {
         database.failOn(CREATE, "55P03");
 
-        assertThat(catchThrowableOfType(SQLException.class, schema::ensure).getSQLState())
+        assertThat(catchThrowableOfType(SQLException.class, schema::create).getSQLState())
                 .isEqualTo("55P03");
         assertThat(database.sent()).filteredOn("rollback"::equals).hasSize(5);
     }
@@ -64,7 +64,7 @@ class PostgresFenceSchemaTest {
     void otherFailuresAreNotRetried() {
         database.failOn(CREATE, "53100");
 
-        assertThat(catchThrowableOfType(SQLException.class, schema::ensure).getSQLState())
+        assertThat(catchThrowableOfType(SQLException.class, schema::create).getSQLState())
                 .isEqualTo("53100");
         assertThat(database.sent()).filteredOn("rollback"::equals).hasSize(1);
     }
@@ -74,7 +74,7 @@ class PostgresFenceSchemaTest {
     void missingPrivilegeIsReportedWithTheSqlToRun(String state) {
         database.failOn(CREATE, state);
 
-        MissingFenceException missing = catchThrowableOfType(MissingFenceException.class, schema::ensure);
+        MissingFenceException missing = catchThrowableOfType(MissingFenceException.class, schema::create);
 
         assertThat(missing.remedySql())
                 .startsWith("set search_path = \"orders\";\n")
@@ -86,7 +86,7 @@ class PostgresFenceSchemaTest {
     void withoutASchemaTheRemedyNamesNone() {
         database.returnValue("current_schema", null).failOn(CREATE, "3F000");
 
-        assertThat(catchThrowableOfType(MissingFenceException.class, schema::ensure)
+        assertThat(catchThrowableOfType(MissingFenceException.class, schema::create)
                         .remedySql())
                 .doesNotContain("search_path");
     }
