@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.SlotClaims;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.protocol.TransactionId;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +48,6 @@ public final class SlotAllocator {
         this.limits = limits;
     }
 
-    /**
-     * The result of scanning a server's prepared transactions.
-     *
-     * @param slots the server's total number of slots
-     * @param gids names of the prepared transactions in all its databases
-     */
-    public record ScanResult(int slots, List<String> gids) {}
-
     private ServerSlots serverOf(DatabaseIdentity database) {
         return servers.computeIfAbsent(
                 database.serverProcessKey(),
@@ -65,24 +57,10 @@ public final class SlotAllocator {
                         shortages::release));
     }
 
-    /**
-     * Runs a scan that the caller needs anyway, and updates the server's claims from it.
-     *
-     * @param extractor extracts the prepared transactions from the scan's result
-     */
-    public <T> T scan(DatabaseIdentity database, Supplier<T> query, Function<T, ScanResult> extractor) {
+    /** Runs a check that the caller needs anyway, and updates the server's claims from it. */
+    public DatabaseStatus scan(DatabaseIdentity database, Supplier<DatabaseStatus> query) {
         ServerSlots server = serverOf(database);
-        boolean scanStarted = server.query(SlotClaims::tryBeginScan);
-        ScanResult result = null;
-        try {
-            T found = query.get();
-            result = extractor.apply(found);
-            return found;
-        } finally {
-            if (scanStarted) {
-                applyScan(server, result, SlotClaims::onScan);
-            }
-        }
+        return server.query(SlotClaims::tryBeginScan) ? completeScan(server, query, false) : query.get();
     }
 
     /** Blocks until a branch waits for a slot on any server. */
@@ -95,32 +73,29 @@ public final class SlotAllocator {
      * Runs an extra scan if branches wait for a slot there, because this instance is not notified when another instance
      * of the service finishes a branch.
      */
-    public void scanIfContended(DatabaseIdentity database, Supplier<ScanResult> query) {
+    public void scanIfContended(DatabaseIdentity database, Supplier<DatabaseStatus> query) {
         ServerSlots server = serverOf(database);
-        if (!server.hasWaiters() || !server.query(SlotClaims::tryBeginScan)) {
-            return;
+        if (server.hasWaiters() && server.query(SlotClaims::tryBeginScan)) {
+            completeScan(server, query, true);
         }
-        ScanResult result = null;
+    }
+
+    private static DatabaseStatus completeScan(ServerSlots server, Supplier<DatabaseStatus> query, boolean extra) {
+        DatabaseStatus status;
         try {
-            result = query.get();
-        } finally {
-            applyScan(server, result, SlotClaims::onExtraScan);
+            status = query.get();
+        } catch (Throwable e) {
+            server.update(SlotClaims::endScan);
+            throw e;
         }
-    }
-
-    /** Applies the result of a scan to the claims. */
-    private interface ScanHandler {
-        void apply(SlotClaims claims, int slots, List<String> gids);
-    }
-
-    private static void applyScan(ServerSlots server, @Nullable ScanResult result, ScanHandler handler) {
-        server.update(claims -> {
-            if (result == null) {
-                claims.endScan();
-            } else {
-                handler.apply(claims, result.slots(), result.gids());
-            }
-        });
+        // Without any slots there is nothing to wait for: readers and TCC branches work, and a writer is refused when
+        // it prepares.
+        int slots = status.slots() == 0 ? DatabaseStatus.UNLIMITED : status.slots();
+        server.update(
+                extra
+                        ? claims -> claims.onExtraScan(slots, status.prepared())
+                        : claims -> claims.onScan(slots, status.prepared()));
+        return status;
     }
 
     /**

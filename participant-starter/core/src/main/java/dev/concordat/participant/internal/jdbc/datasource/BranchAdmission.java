@@ -70,9 +70,7 @@ public final class BranchAdmission {
     /** Checks the database and returns its state. The slot gate is updated with the result too. */
     public DatabaseStatus check(DatabaseEntry entry) {
         ConnectionMetadata metadata = entry.database().metadata().orElse(null);
-        return metadata == null
-                ? scan(entry)
-                : slots.scan(metadata.database(), () -> scan(entry), BranchAdmission::toScanResult);
+        return metadata == null ? scan(entry) : slots.scan(metadata.database(), () -> scan(entry));
     }
 
     private static DatabaseStatus scan(DatabaseEntry entry) {
@@ -98,8 +96,7 @@ public final class BranchAdmission {
             try {
                 entry.database()
                         .metadata()
-                        .ifPresent(metadata ->
-                                slots.scanIfContended(metadata.database(), () -> toScanResult(scan(entry))));
+                        .ifPresent(metadata -> slots.scanIfContended(metadata.database(), () -> scan(entry)));
             } catch (DataAccessException e) {
                 // Debug only: this can run 50 times a second, and the periodic database check reports the failure.
                 LOG.debug(
@@ -108,12 +105,5 @@ public final class BranchAdmission {
                         e);
             }
         }
-    }
-
-    /** Without any slots there is nothing to wait for: readers and TCC branches work, and a writer is refused when it prepares. */
-    private static SlotAllocator.ScanResult toScanResult(DatabaseStatus databaseStatus) {
-        return new SlotAllocator.ScanResult(
-                databaseStatus.slots() == 0 ? DatabaseStatus.UNLIMITED : databaseStatus.slots(),
-                databaseStatus.prepared());
     }
 }

@@ -16,6 +16,7 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -56,7 +57,7 @@ class BranchPreparerTest {
     void readerThatMayHaveNotifiedGetsATrialPrepare() throws SQLException {
         DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
         SlotAllocator slots = fixture.bank.resource().slots();
-        slots.scan(identity, List::<String>of, gids -> new SlotAllocator.ScanResult(5, gids));
+        slots.scan(identity, () -> new DatabaseStatus(5, List.of(), List.of(), 0));
         update(connection, "select pg_notify('news', 'a')");
 
         connection.commit();
@@ -173,7 +174,7 @@ class BranchPreparerTest {
     void preparedBranchIsRememberedAndKeepsItsSlot() throws SQLException {
         DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
         SlotAllocator slots = fixture.bank.resource().slots();
-        slots.scan(identity, List::<String>of, gids -> new SlotAllocator.ScanResult(5, gids));
+        slots.scan(identity, () -> new DatabaseStatus(5, List.of(), List.of(), 0));
         update(connection, INSERT);
 
         connection.commit();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
@@ -40,7 +41,7 @@ class BranchStartTest {
     }
 
     private void scan(ScriptedJdbcFixture target, int slots, String... prepared) {
-        slots(target).scan(identity, () -> List.of(prepared), gids -> new SlotAllocator.ScanResult(slots, gids));
+        slots(target).scan(identity, () -> new DatabaseStatus(slots, List.of(prepared), List.of(), 0));
     }
 
     private static SlotAllocator slots(ScriptedJdbcFixture target) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ class SlotAllocatorTest {
             new SlotAllocator(new SlotAllocator.Limits(0, LONGEST, Duration.ofSeconds(5), 50));
 
     private void scan(DatabaseIdentity database, String... prepared) {
-        gate.scan(database, () -> List.of(prepared), gids -> new SlotAllocator.ScanResult(1, gids));
+        gate.scan(database, () -> new DatabaseStatus(1, List.of(prepared), List.of(), 0));
     }
 
     private Duration refusal(boolean refused, DatabaseIdentity... databases) {
@@ -61,7 +62,7 @@ class SlotAllocatorTest {
     void waitingCallIsAdmittedByACheckThatItTriggers() throws Exception {
         SlotAllocator longTimeout =
                 new SlotAllocator(new SlotAllocator.Limits(0, Duration.ofMinutes(1), Duration.ofSeconds(5), 50));
-        longTimeout.scan(full, () -> List.of("somebody's"), gids -> new SlotAllocator.ScanResult(1, gids));
+        longTimeout.scan(full, () -> new DatabaseStatus(1, List.of("somebody's"), List.of(), 0));
         CompletableFuture<@Nullable String> call =
                 CompletableFuture.supplyAsync(() -> longTimeout.refusal(List.of(full), 0));
 
@@ -70,7 +71,7 @@ class SlotAllocatorTest {
             throw new AssertionError("nobody waits there");
         });
         await().atMost(Duration.ofSeconds(10)).until(() -> {
-            longTimeout.scanIfContended(full, () -> new SlotAllocator.ScanResult(2, List.of("somebody's")));
+            longTimeout.scanIfContended(full, () -> new DatabaseStatus(2, List.of("somebody's"), List.of(), 0));
             return call.isDone();
         });
 
@@ -82,7 +83,7 @@ class SlotAllocatorTest {
     void callIsRejectedImmediatelyWhenTooManyWait() throws Exception {
         SlotAllocator narrow =
                 new SlotAllocator(new SlotAllocator.Limits(0, Duration.ofSeconds(20), Duration.ofSeconds(5), 1));
-        narrow.scan(full, () -> List.of("somebody's"), gids -> new SlotAllocator.ScanResult(1, gids));
+        narrow.scan(full, () -> new DatabaseStatus(1, List.of("somebody's"), List.of(), 0));
         CompletableFuture<@Nullable String> waiting =
                 CompletableFuture.supplyAsync(() -> narrow.refusal(List.of(full), 0));
         narrow.awaitShortage();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
@@ -38,7 +39,7 @@ class SlotTest {
     }
 
     private static void scan(SlotAllocator gate, DatabaseIdentity database, int slots, String... prepared) {
-        gate.scan(database, () -> List.of(prepared), gids -> new SlotAllocator.ScanResult(slots, gids));
+        gate.scan(database, () -> new DatabaseStatus(slots, List.of(prepared), List.of(), 0));
     }
 
     private SlotAllocator.Slot claim() {
@@ -140,12 +141,9 @@ class SlotTest {
 
     @Test
     void failedCheckDoesNotBlockTheNext() {
-        assertThatThrownBy(() -> gate.scan(
-                        identity,
-                        () -> {
-                            throw new IllegalStateException("away");
-                        },
-                        never -> new SlotAllocator.ScanResult(0, List.of())))
+        assertThatThrownBy(() -> gate.scan(identity, () -> {
+                    throw new IllegalStateException("away");
+                }))
                 .hasMessage("away");
 
         scan(gate, identity, 1, "somebody's");
@@ -163,7 +161,7 @@ class SlotTest {
 
         gate.scanIfContended(identity, () -> {
             checks.incrementAndGet();
-            return new SlotAllocator.ScanResult(2, List.of("somebody's"));
+            return new DatabaseStatus(2, List.of("somebody's"), List.of(), 0);
         });
 
         assertThat(checks).hasValue(1);

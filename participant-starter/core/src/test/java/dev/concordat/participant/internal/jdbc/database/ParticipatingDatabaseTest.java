@@ -7,8 +7,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
-import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -91,7 +91,7 @@ class ParticipatingDatabaseTest {
         database.recordScan(List.of());
         assertThat(database.isScanDue()).as("its slots are not known").isTrue();
 
-        database.resource().slots().scan(identity, List::<String>of, gids -> new SlotAllocator.ScanResult(5, gids));
+        database.resource().slots().scan(identity, () -> new DatabaseStatus(5, List.of(), List.of(), 0));
 
         assertThat(database.isScanDue()).isFalse();
         database.recordScan(null);
