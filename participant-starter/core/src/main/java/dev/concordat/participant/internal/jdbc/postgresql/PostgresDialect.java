@@ -34,7 +34,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public boolean isDriverOf(Connection connection) throws SQLException {
-        return PostgresDriver.isDriverOf(connection);
+        return PostgresDriver.find(connection) != null;
     }
 
     @Override

@@ -9,9 +9,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.core.BaseConnection;
-import org.postgresql.core.BaseStatement;
-import org.postgresql.core.TransactionState;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -23,16 +20,17 @@ final class PostgresDriver implements DriverView {
     static final boolean PRESENT =
             ClassUtils.isPresent("org.postgresql.core.BaseConnection", PostgresDriver.class.getClassLoader());
 
-    private final @Nullable Driver driver;
+    private final @Nullable Connection physical;
     private final PostgresRules rules;
 
     PostgresDriver(Connection connection, PostgresRules rules) throws SQLException {
-        this.driver = PRESENT ? Driver.find(connection) : null;
+        this.physical = find(connection);
         this.rules = rules;
     }
 
-    static boolean isDriverOf(Connection connection) throws SQLException {
-        return PRESENT && Driver.find(connection) != null;
+    /** Returns pgjdbc's connection; null if there is none, or a wrapper does not expose it. */
+    static @Nullable Connection find(Connection connection) throws SQLException {
+        return PRESENT ? Pgjdbc.find(connection) : null;
     }
 
     @Override
@@ -56,10 +54,10 @@ final class PostgresDriver implements DriverView {
     /** Returns a value that identifies the session's open transaction; null if the session cannot be queried. */
     @Nullable
     String transactionStart() {
-        if (driver == null || state() == State.FAILED) {
+        if (physical == null || state() == State.FAILED) {
             return null;
         }
-        try (Statement statement = driver.connection.createStatement();
+        try (Statement statement = physical.createStatement();
                 ResultSet row = statement.executeQuery("select extract(epoch from pg_catalog.now())::text")) {
             return row.next() ? row.getString(1) : null;
         } catch (SQLException broken) {
@@ -76,8 +74,7 @@ final class PostgresDriver implements DriverView {
     @Override
     public boolean isSessionOf(Connection connection) {
         try {
-            Driver current = driver == null ? null : Driver.find(connection);
-            return driver == null || (current != null && driver.isSameSession(current.connection));
+            return physical == null || Pgjdbc.isSameSession(physical, Pgjdbc.find(connection));
         } catch (SQLException closed) {
             return true;
         }
@@ -86,7 +83,7 @@ final class PostgresDriver implements DriverView {
     @Override
     public boolean isSessionOf(Statement statement) {
         try {
-            return driver == null || driver.owns(statement);
+            return physical == null || Pgjdbc.owns(physical, statement);
         } catch (SQLException closed) {
             return true;
         }
@@ -95,68 +92,31 @@ final class PostgresDriver implements DriverView {
     /** The physical connection, for cleaning up a session that a wrapper has left; null if closed or unknown. */
     @Nullable
     Connection physical() throws SQLException {
-        return driver == null || driver.connection.isClosed() ? null : driver.connection;
+        return physical == null || physical.isClosed() ? null : physical;
     }
 
     @Override
     public void rollBack() throws SQLException {
-        Connection physical = physical();
-        if (physical != null && !physical.getAutoCommit()) {
-            BorrowedConnection.cleanUp(physical, physical::rollback);
+        Connection open = physical();
+        if (open != null && !open.getAutoCommit()) {
+            BorrowedConnection.cleanUp(open, open::rollback);
         }
     }
 
     @Override
     public State state() {
-        return driver == null ? State.UNKNOWN : driver.state();
+        return physical == null ? State.UNKNOWN : Pgjdbc.state(physical);
     }
 
     /** Returns a setting that the server reports automatically; null if it does not, as with some older versions. */
     @Nullable
     String setting(String name) {
-        return driver == null ? null : driver.connection.getParameterStatus(name);
+        return physical == null ? null : Pgjdbc.setting(physical, name);
     }
 
     /** Returns the login role of the connection, regardless of later role changes; null if unknown. */
     @Nullable
     String login() throws SQLException {
-        return driver == null ? null : driver.connection.getMetaData().getUserName();
-    }
-
-    /** A separate class, so that the driver's classes are loaded only if they are present. */
-    private record Driver(BaseConnection connection) {
-
-        static @Nullable Driver find(Connection connection) throws SQLException {
-            return connection.isWrapperFor(BaseConnection.class)
-                    ? new Driver(connection.unwrap(BaseConnection.class))
-                    : null;
-        }
-
-        /** Proxies of one physical connection may differ, but they share its query executor. */
-        @SuppressWarnings("ReferenceEquality")
-        boolean isSameSession(BaseConnection other) {
-            return other == connection
-                    || (other.getQueryExecutor() != null && other.getQueryExecutor() == connection.getQueryExecutor());
-        }
-
-        boolean owns(Statement statement) throws SQLException {
-            // Untyped, because a proxy may wrap the result of unwrap in another plain Statement.
-            Class<?> type = BaseStatement.class;
-            if (statement.isWrapperFor(type)
-                    && statement.unwrap(type) instanceof BaseStatement driverStatement
-                    && driverStatement.getConnection() instanceof BaseConnection driverConnection) {
-                return isSameSession(driverConnection);
-            }
-            return true;
-        }
-
-        State state() {
-            TransactionState state = connection.getTransactionState();
-            return switch (state) {
-                case IDLE -> State.IDLE;
-                case OPEN -> State.OPEN;
-                case FAILED -> State.FAILED;
-            };
-        }
+        return physical == null ? null : physical.getMetaData().getUserName();
     }
 }

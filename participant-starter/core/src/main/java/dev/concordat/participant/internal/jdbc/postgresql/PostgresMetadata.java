@@ -3,15 +3,13 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.core.BaseConnection;
-import org.postgresql.core.TransactionState;
 
 /**
  * Caches the database and role of each physical connection, at the cost of one query per connection and none per
@@ -48,12 +46,13 @@ final class PostgresMetadata {
      * @throws SQLException if the server does not respond or is not PostgreSQL
      */
     ConnectionMetadata of(Connection connection, boolean refresh) throws SQLException {
-        Connection physical = PostgresDriver.PRESENT ? Driver.find(connection) : null;
+        Connection physical = PostgresDriver.find(connection);
         if (physical == null) {
             return loadInTransaction(connection);
         }
         ConnectionMetadata metadata = cache.get(physical);
-        if (metadata == null || (metadata.standby() && (refresh || !Driver.reportsStandby(physical)))) {
+        if (metadata == null
+                || (metadata.standby() && (refresh || !"on".equals(Pgjdbc.setting(physical, "in_hot_standby"))))) {
             metadata = load(physical);
             cache.put(physical, metadata);
         }
@@ -61,7 +60,7 @@ final class PostgresMetadata {
     }
 
     private static ConnectionMetadata load(Connection physical) throws SQLException {
-        if (!Driver.isIdle(physical)) {
+        if (Pgjdbc.state(physical) != DriverView.State.IDLE) {
             return loadInTransaction(physical);
         }
         // Switching the mode sends nothing while no transaction is open.
@@ -101,30 +100,7 @@ final class PostgresMetadata {
                     row.getString("lock_timeout"),
                     row.getBoolean("standby"),
                     backend,
-                    PostgresDriver.PRESENT && Driver.hasDifferentBackendPid(connection, backend));
+                    PostgresDriver.PRESENT && Pgjdbc.hasDifferentBackendPid(connection, backend));
         });
-    }
-
-    /** A separate class, so that the driver's classes are loaded only if they are present. */
-    private static final class Driver {
-
-        private Driver() {}
-
-        /** Returns the driver's connection; null if the wrapper does not expose it. */
-        static @Nullable Connection find(Connection connection) throws SQLException {
-            return connection.isWrapperFor(BaseConnection.class) ? connection.unwrap(BaseConnection.class) : null;
-        }
-
-        static boolean hasDifferentBackendPid(Connection connection, int backend) throws SQLException {
-            return find(connection) instanceof BaseConnection physical && physical.getBackendPID() != backend;
-        }
-
-        static boolean reportsStandby(Connection physical) {
-            return "on".equals(((BaseConnection) physical).getParameterStatus("in_hot_standby"));
-        }
-
-        static boolean isIdle(Connection physical) {
-            return ((BaseConnection) physical).getTransactionState() == TransactionState.IDLE;
-        }
     }
 }

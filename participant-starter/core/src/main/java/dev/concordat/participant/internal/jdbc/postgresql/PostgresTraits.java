@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,7 +86,7 @@ record PostgresTraits(
     }
 
     private static @Nullable String command(String sql) {
-        for (String statement : PostgresParser.statements(sql)) {
+        for (String statement : PostgresDriver.PRESENT ? Pgjdbc.statements(sql) : List.of(sql)) {
             Matcher command = COMMAND.matcher(statement);
             if (command.lookingAt()) {
                 return command.group(1).toUpperCase(Locale.ROOT);

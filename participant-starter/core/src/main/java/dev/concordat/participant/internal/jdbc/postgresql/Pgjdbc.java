@@ -1,0 +1,73 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.DriverView.State;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.BaseStatement;
+import org.postgresql.core.Parser;
+
+/**
+ * The internals of pgjdbc. Call it only if {@link PostgresDriver#PRESENT}, so that the driver's classes are loaded only if
+ * they exist. A {@code physical} connection is a result of {@link #find}. No method sends anything.
+ */
+final class Pgjdbc {
+
+    private Pgjdbc() {}
+
+    /** Returns the driver's connection; null if the wrapper does not expose it. */
+    static @Nullable Connection find(Connection connection) throws SQLException {
+        return connection.isWrapperFor(BaseConnection.class) ? connection.unwrap(BaseConnection.class) : null;
+    }
+
+    static State state(Connection physical) {
+        return switch (((BaseConnection) physical).getTransactionState()) {
+            case IDLE -> State.IDLE;
+            case OPEN -> State.OPEN;
+            case FAILED -> State.FAILED;
+        };
+    }
+
+    static @Nullable String setting(Connection physical, String name) {
+        return ((BaseConnection) physical).getParameterStatus(name);
+    }
+
+    static boolean hasDifferentBackendPid(Connection connection, int backend) throws SQLException {
+        return find(connection) instanceof BaseConnection physical && physical.getBackendPID() != backend;
+    }
+
+    /** Proxies of one physical connection may differ, but they share its query executor. */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isSameSession(Connection physical, @Nullable Connection other) {
+        return other == physical
+                || (other instanceof BaseConnection base
+                        && base.getQueryExecutor() != null
+                        && base.getQueryExecutor() == ((BaseConnection) physical).getQueryExecutor());
+    }
+
+    static boolean owns(Connection physical, Statement statement) throws SQLException {
+        // Untyped, because a proxy may wrap the result of unwrap in another plain Statement.
+        Class<?> type = BaseStatement.class;
+        if (statement.isWrapperFor(type)
+                && statement.unwrap(type) instanceof BaseStatement driverStatement
+                && driverStatement.getConnection() instanceof BaseConnection driverConnection) {
+            return isSameSession(physical, driverConnection);
+        }
+        return true;
+    }
+
+    /** Splits SQL into statements as the driver does. */
+    static List<String> statements(String sql) {
+        try {
+            return Parser.parseJdbcSql(sql, true, false, true, false, false).stream()
+                    .map(query -> query.nativeSql)
+                    .toList();
+        } catch (SQLException unreadable) {
+            // The server will report the error when the SQL is executed.
+            return List.of(sql);
+        }
+    }
+}
