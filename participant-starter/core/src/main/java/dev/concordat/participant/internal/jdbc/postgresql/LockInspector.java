@@ -3,7 +3,12 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.recovery.BlockingBranch;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +95,23 @@ final class LockInspector {
              group by p.gid order by p.gid limit 1
             """;
 
+    /** The locks of a prepared transaction belong to no process; the lock on its own xid identifies their holder. */
+    private static final String BLOCKING = """
+            with held as (select * from pg_locks where pid is null),
+            locked as (
+              select held.virtualtransaction as holder, array_agg(distinct held.relation::regclass::text) as tables
+              from held join pg_class c on c.oid = held.relation and c.relkind in ('r', 'p', 'm')
+              where held.database = (select oid from pg_database where datname = current_database())
+              group by held.virtualtransaction)
+            select p.gid, extract(epoch from p.prepared) * 1000 as prepared, coalesce(locked.tables, '{}') as tables
+            from pg_prepared_xacts p
+              left join held as own on own.locktype = 'transactionid' and own.transactionid = p.transaction
+              left join locked on locked.holder = own.virtualtransaction
+            where p.database = current_database() and starts_with(p.gid, ?)
+            order by p.prepared
+            limit 256
+            """;
+
     private final JdbcOperations jdbc;
 
     LockInspector(DataSource phaseTwo) {
@@ -141,29 +163,40 @@ final class LockInspector {
         jdbc.query("select pg_catalog.pg_cancel_backend(?)", row -> {}, backend);
     }
 
-    /** Finds tables that this process uses and in which an earlier branch of its transaction has prepared rows. */
-    Optional<Overlap> overlap(Gid.Owner owner, BranchKey key, int backend) {
+    /** Lists the participant's prepared branches, under any role, with the tables that they lock, oldest first. */
+    List<BlockingBranch> blocking(Gid.Owner owner) {
+        return jdbc.query(BLOCKING, (row, number) -> readBlocking(owner, row), Gid.PREFIX).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<BlockingBranch> readBlocking(Gid.Owner owner, ResultSet row) throws SQLException {
+        Instant since = Instant.ofEpochMilli(row.getLong("prepared"));
+        List<String> tables = Arrays.stream((Object[]) row.getArray("tables").getArray())
+                .map(String::valueOf)
+                .toList();
+        return Gid.parse(owner, row.getString("gid")).map(gid -> new BlockingBranch(gid.key(), since, tables));
+    }
+
+    /** Describes the tables that this process uses and in which an earlier branch of its transaction has prepared rows. */
+    Optional<String> overlap(Gid.Owner owner, BranchKey key, int backend) {
         return jdbc
                 .query(
                         OVERLAP,
-                        (row, number) -> new Overlap(key, row.getString("gid"), row.getString("tables")),
+                        (row, number) -> explainOverlap(key, row.getString("gid"), row.getString("tables")),
                         backend,
                         Gid.transactionPrefix(owner, key))
                 .stream()
                 .findFirst();
     }
 
-    /** The tables that two branches of one transaction have both used. */
-    record Overlap(BranchKey key, String holder, String tables) {
-
-        String explanation() {
-            String branch =
-                    Gid.branchOf(holder).map(found -> found.branch().value()).orElse("?");
-            return "branch " + key.branch() + " has used " + tables + ", in which branch " + branch
-                    + " of the same transaction has prepared rows. PostgreSQL hides prepared rows until the"
-                    + " outcome, even from the same global transaction. Do both in one local transaction: put"
-                    + " @Transactional on the method that is @GlobalTransactional, so that the second save sees"
-                    + " the first";
-        }
+    private static String explainOverlap(BranchKey key, String holder, String tables) {
+        String branch =
+                Gid.branchOf(holder).map(found -> found.branch().value()).orElse("?");
+        return "branch " + key.branch() + " has used " + tables + ", in which branch " + branch
+                + " of the same transaction has prepared rows. PostgreSQL hides prepared rows until the"
+                + " outcome, even from the same global transaction. Do both in one local transaction: put"
+                + " @Transactional on the method that is @GlobalTransactional, so that the second save sees"
+                + " the first";
     }
 }

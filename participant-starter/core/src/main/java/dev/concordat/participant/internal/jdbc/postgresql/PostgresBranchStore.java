@@ -82,7 +82,7 @@ final class PostgresBranchStore implements BranchStore {
 
     @Override
     public List<BlockingBranch> blocking(Gid.Owner owner) {
-        return new BlockingBranches(phaseTwo, owner).list();
+        return locks.blocking(owner);
     }
 
     @Override
@@ -150,7 +150,7 @@ final class PostgresBranchStore implements BranchStore {
 
     @Override
     public Optional<String> overlap(Gid.Owner owner, BranchKey key, int backend) {
-        return locks.overlap(owner, key, backend).map(LockInspector.Overlap::explanation);
+        return locks.overlap(owner, key, backend);
     }
 
     @Override

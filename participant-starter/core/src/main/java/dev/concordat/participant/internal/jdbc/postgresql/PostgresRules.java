@@ -32,7 +32,7 @@ final class PostgresRules implements SqlRules {
     @Override
     public void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        if (PostgresTraits.mayEndReadOnly(sql) || LargeObjects.areWrittenBy(sql)) {
+        if (PostgresTraits.mayEndReadOnly(sql) || PostgresTraits.writesLargeObject(sql)) {
             throw Refusals.autoCommitWrite(transaction, null);
         }
         if (traits.transactionCommand() != null) {

@@ -100,7 +100,7 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     @Override
     public boolean permits(String sql) {
         return !PostgresTraits.mayLeaveReadOnlyTransaction(sql)
-                && !LargeObjects.areWrittenBy(sql)
+                && !PostgresTraits.writesLargeObject(sql)
                 && !NOTIFY.matcher(sql).find();
     }
 

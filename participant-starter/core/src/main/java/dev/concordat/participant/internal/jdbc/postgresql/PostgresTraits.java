@@ -53,6 +53,18 @@ record PostgresTraits(
     private static final Pattern READ_WRITE =
             Pattern.compile("\\bread\\s+write\\b|transaction_read_only", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern LARGE_OBJECT_WRITE = Pattern.compile(
+            "\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b\"?\\s*\\(",
+            Pattern.CASE_INSENSITIVE);
+
+    /**
+     * Whether the SQL writes a large object, which a read-only transaction does not prevent before PostgreSQL 16. A call
+     * inside a stored function is not detected.
+     */
+    static boolean writesLargeObject(String sql) {
+        return LARGE_OBJECT_WRITE.matcher(sql).find();
+    }
+
     /** Whether the SQL may switch off the read-only mode in which it is meant to run. */
     static boolean mayEndReadOnly(String sql) {
         return READ_WRITE.matcher(sql).find();

@@ -43,7 +43,7 @@ class BlockingBranchesTest {
         DataSource dataSource = Mockito.mock();
         Mockito.when(dataSource.getConnection()).thenReturn(connection);
 
-        assertThat(new BlockingBranches(dataSource, owner).list())
+        assertThat(new LockInspector(dataSource).blocking(owner))
                 .containsExactly(new BlockingBranch(key, Instant.ofEpochMilli(7), List.of("account")));
     }
 }

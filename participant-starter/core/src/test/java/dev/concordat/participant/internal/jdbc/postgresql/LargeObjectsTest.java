@@ -19,6 +19,6 @@ class LargeObjectsTest {
             select halo_create(1), lo_import from t     | false
             """)
     void recognizesOnlyCallsThatWrite(String sql, boolean writes) {
-        assertThat(LargeObjects.areWrittenBy(sql)).isEqualTo(writes);
+        assertThat(PostgresTraits.writesLargeObject(sql)).isEqualTo(writes);
     }
 }
