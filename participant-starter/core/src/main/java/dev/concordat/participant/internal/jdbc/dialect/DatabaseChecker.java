@@ -7,6 +7,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +64,24 @@ public final class DatabaseChecker {
             checks.get().checkOnce(source);
         } catch (DataAccessException e) {
             LOG.warn("Could not check the database at startup. Branches will fail until it is reachable", e);
+        }
+    }
+
+    /**
+     * Logs the replication settings with which a failover could lose a prepared or committed branch. They do not fail the
+     * start, because a standby may be one that is never promoted.
+     */
+    public static void warnOfReplication(String source, Supplier<List<Diagnosis>> risks) {
+        try {
+            for (Diagnosis risk : risks.get()) {
+                LOG.warn(
+                        "A failover of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
+                        source,
+                        risk.problem(),
+                        risk.remedy());
+            }
+        } catch (DataAccessException e) {
+            LOG.warn("Could not check the replication settings, dataSource={}, problem={}", source, e.toString());
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -127,7 +128,8 @@ final class MySqlChecks implements DatabaseChecks {
                         source,
                         risk.problem(),
                         risk.remedy()));
-        warnOfReplication(source);
+        DatabaseChecker.warnOfReplication(
+                source, () -> ReplicationSettings.read(database).risks());
         List<String> tables = new TableEngines(database).nonTransactional();
         if (!tables.isEmpty()) {
             LOG.warn(
@@ -135,21 +137,6 @@ final class MySqlChecks implements DatabaseChecks {
                             + " ALTER TABLE ... ENGINE=InnoDB, dataSource={}, tables={}",
                     source,
                     tables);
-        }
-    }
-
-    /** Does not fail the start, because a replica may be one that is never promoted. */
-    private void warnOfReplication(String source) {
-        try {
-            ReplicationSettings.read(database)
-                    .risks()
-                    .forEach(risk -> LOG.warn(
-                            "A failover of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
-                            source,
-                            risk.problem(),
-                            risk.remedy()));
-        } catch (DataAccessException e) {
-            LOG.warn("Could not check the replication settings, dataSource={}, problem={}", source, e.toString());
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
@@ -104,7 +105,7 @@ final class PostgresChecks implements DatabaseChecks {
 
     @Override
     public void checkOnce(String source) {
-        ReplicationCheck.run(source, dataSource);
+        DatabaseChecker.warnOfReplication(source, () -> ReplicationCheck.risks(dataSource));
     }
 
     /** Returns the problems that the check has found, if any. */

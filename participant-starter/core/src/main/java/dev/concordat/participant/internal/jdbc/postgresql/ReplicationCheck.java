@@ -5,17 +5,9 @@ import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.dao.DataAccessException;
 
-/**
- * Startup check: warns if a failover could lose a prepared or committed branch. It does not fail the start, because a standby
- * may be one that is never promoted.
- */
+/** Finds the replication settings with which a failover can lose a prepared or committed branch. */
 final class ReplicationCheck {
-
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicationCheck.class);
 
     /** Needs no privileges. The sender of a physical standby, unlike a logical one, is connected to no database. */
     private static final String SETTINGS = """
@@ -30,22 +22,7 @@ final class ReplicationCheck {
 
     private ReplicationCheck() {}
 
-    /** Logs a warning if the replication settings of the database behind {@code dataSource} are unsafe. */
-    static void run(String source, DataSource dataSource) {
-        try {
-            check(dataSource)
-                    .ifPresent(diagnosis -> LOG.warn(
-                            "A failover of this database can leave a global transaction half committed, dataSource={},"
-                                    + " problem={}, remedy={}",
-                            source,
-                            diagnosis.problem(),
-                            diagnosis.remedy()));
-        } catch (DataAccessException e) {
-            LOG.warn("Could not check the replication settings, dataSource={}, problem={}", source, e.toString());
-        }
-    }
-
-    private static Optional<Diagnosis> check(DataSource dataSource) {
+    static List<Diagnosis> risks(DataSource dataSource) {
         return IndependentJdbc.of(dataSource)
                 .query(
                         SETTINGS,
@@ -53,7 +30,7 @@ final class ReplicationCheck {
                                 diagnose(row.getString("names"), row.getString("level"), row.getBoolean("standbys")))
                 .stream()
                 .flatMap(Optional::stream)
-                .findFirst();
+                .toList();
     }
 
     static Optional<Diagnosis> diagnose(String standbyNames, String level, boolean hasStandbys) {
