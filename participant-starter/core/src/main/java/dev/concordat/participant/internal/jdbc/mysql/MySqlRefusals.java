@@ -45,7 +45,7 @@ final class MySqlRefusals {
     }
 
     /** Translates a failure of XA START. */
-    static Optional<BranchRefusedException> ofStart(BranchKey key, SQLException e) {
+    static Exception ofStart(BranchKey key, SQLException e) {
         return refusal(
                 key,
                 "cannot begin",
@@ -61,7 +61,7 @@ final class MySqlRefusals {
     }
 
     /** Translates a failure of one of the application's statements. */
-    static Optional<BranchRefusedException> ofStatement(BranchKey key, SQLException e) {
+    static Exception ofStatement(BranchKey key, SQLException e) {
         return refusal(
                 key,
                 "cannot run this statement",
@@ -83,9 +83,9 @@ final class MySqlRefusals {
     }
 
     /** Translates a failure of the statements that prepare a branch. */
-    static Optional<BranchRefusedException> ofPrepare(BranchKey key, SQLException e) {
+    static Exception ofPrepare(BranchKey key, SQLException e) {
         if (MySqlErrors.of(e) == MySqlErrors.DUPLICATE_KEY) {
-            return Optional.of(Refusals.branchAlreadyEnded(key, e));
+            return Refusals.branchAlreadyEnded(key, e);
         }
         return refusal(
                 key,
@@ -111,11 +111,12 @@ final class MySqlRefusals {
                 });
     }
 
-    private static Optional<BranchRefusedException> refusal(
-            BranchKey key, String problem, SQLException e, @Nullable String reason) {
-        return Optional.ofNullable(reason)
-                .map(detail -> new BranchRefusedException(
-                        key.transaction(), "branch " + key.branch() + " " + problem + ": " + detail, e));
+    /** Returns the failure unchanged if it is not recognized, and so has no {@code reason}. */
+    private static Exception refusal(BranchKey key, String problem, SQLException e, @Nullable String reason) {
+        return reason == null
+                ? e
+                : new BranchRefusedException(
+                        key.transaction(), "branch " + key.branch() + " " + problem + ": " + reason, e);
     }
 
     /** Has the error number and Connector/J's SQLSTATE, by which Spring and Hibernate recognize a lock timeout. */

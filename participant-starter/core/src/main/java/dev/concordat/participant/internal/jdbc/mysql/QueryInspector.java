@@ -23,7 +23,7 @@ final class QueryInspector {
     private static final Set<String> TABLE_TYPES = Set.of("BASE TABLE", "SYSTEM VERSIONED");
 
     private final Connection session;
-    private final Map<List<Object>, List<String>> catalog = new HashMap<>();
+    private final Map<List<Object>, List<List<String>>> catalog = new HashMap<>();
 
     /** What a query depends on, through any views and functions. */
     record Dependencies(Set<Name> tables, Set<Name> functions, Set<String> userVariables, boolean sameAccount) {}
@@ -71,7 +71,7 @@ final class QueryInspector {
         boolean unqualified = call.schema().isEmpty();
         Name function = call.in(schema);
         if (unqualified
-                && !storedFunctions(schema).contains(call.name().toLowerCase(Locale.ROOT))
+                && !isStoredFunction(function)
                 && (PureFunctions.contains(call.name())
                         || (found.sameAccount()
                                 && ACCOUNT_FUNCTIONS.contains(call.name().toLowerCase(Locale.ROOT))))) {
@@ -91,20 +91,10 @@ final class QueryInspector {
     }
 
     /** A word that is built into one product or version may name a stored function in another. */
-    private List<String> storedFunctions(String schema) throws SQLException {
-        List<String> names = catalog.get(List.of(schema));
-        if (names == null) {
-            names = Rows.all(
-                            session,
-                            "select lower(routine_name) from information_schema.routines"
-                                    + " where routine_type = 'FUNCTION' and routine_schema = ?",
-                            schema)
-                    .stream()
-                    .map(row -> row.get(0))
-                    .toList();
-            catalog.put(List.of(schema), names);
-        }
-        return names;
+    private boolean isStoredFunction(Name function) throws SQLException {
+        String sql = "select lower(routine_name) from information_schema.routines"
+                + " where routine_type = 'FUNCTION' and routine_schema = ?";
+        return rows(sql, function.schema()).contains(List.of(function.name().toLowerCase(Locale.ROOT)));
     }
 
     /** The server rejects the application's own use of a table that the catalog does not list, but not a definer's. */
@@ -158,12 +148,16 @@ final class QueryInspector {
 
     /** Returns the first row, or an empty list. */
     private List<String> lookUp(String sql, Name name) throws SQLException {
-        List<Object> key = List.of(sql, name);
-        List<String> row = catalog.get(key);
-        if (row == null) {
-            row = Rows.first(session, sql, name.schema(), name.name());
-            catalog.put(key, row);
+        return rows(sql, name.schema(), name.name()).stream().findFirst().orElse(List.of());
+    }
+
+    private List<List<String>> rows(String sql, String... parameters) throws SQLException {
+        List<Object> key = List.of(sql, List.of(parameters));
+        List<List<String>> rows = catalog.get(key);
+        if (rows == null) {
+            rows = Rows.all(session, sql, parameters);
+            catalog.put(key, rows);
         }
-        return row;
+        return rows;
     }
 }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ScopePolicy;
@@ -99,7 +100,10 @@ final class XaBranch implements OpenBranch {
             xa.start(connection, settings);
         } catch (SQLException e) {
             cleanUpAfterStart(connection, e);
-            throw MySqlRefusals.ofStart(key, e).orElseThrow(() -> e);
+            if (MySqlRefusals.ofStart(key, e) instanceof BranchRefusedException refused) {
+                throw refused;
+            }
+            throw e;
         }
         transitionTo(Phase.ACTIVE);
     }
@@ -185,9 +189,7 @@ final class XaBranch implements OpenBranch {
                 && (driver.isReadOnlyViolation(e) || MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY)) {
             return Refusals.onReplica(key);
         }
-        return MySqlRefusals.ofStatement(key, e)
-                .<Exception>map(refused -> refused)
-                .orElse(e);
+        return MySqlRefusals.ofStatement(key, e);
     }
 
     @Override
@@ -271,7 +273,7 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public void prepare(Connection connection, Gid gid, VoteContext context) throws SQLException {
-        context.prepare(gid, () -> end(connection, key, xa::prepare, context));
+        context.prepare(gid, () -> end(connection, key, xa.prepareCommand(), context));
         if (driver.state() != DriverView.State.IDLE) {
             // The server has not detached the transaction, and no other session can finish it while this one lives.
             BorrowedConnection.discard(connection);
@@ -280,23 +282,17 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public void commitOnePhase(Connection connection, BranchKey fenceKey, VoteContext context) throws SQLException {
-        end(connection, fenceKey, xa::commitOnePhase, context);
+        end(connection, fenceKey, xa.onePhaseCommand(), context);
     }
 
-    /** The statements that prepare or commit the transaction. */
-    @FunctionalInterface
-    private interface FinalStatements {
-        void send(Connection connection, List<String> writes, boolean checkEngines) throws SQLException;
-    }
-
-    private void end(Connection connection, BranchKey fenceKey, FinalStatements finalStatements, VoteContext context)
+    private void end(Connection connection, BranchKey fenceKey, String command, VoteContext context)
             throws SQLException {
         List<String> writes = new ArrayList<>();
         conversation.unmark().ifPresent(writes::add);
         writes.add(database.fence().insertWork(start.owner(), fenceKey));
         try {
             send(
-                    finalStatements,
+                    command,
                     connection,
                     writes,
                     database.isMariaDb() || strict || engines.anyIsNonTransactional(),
@@ -308,21 +304,17 @@ final class XaBranch implements OpenBranch {
                 throw e;
             }
             temporaryTables.requireNoOtherCause(key);
-            send(finalStatements, connection, writes, false, context);
+            send(command, connection, writes, false, context);
         }
         transitionTo(Phase.NONE);
     }
 
     private void send(
-            FinalStatements finalStatements,
-            Connection connection,
-            List<String> writes,
-            boolean checkEngines,
-            VoteContext context)
+            String command, Connection connection, List<String> writes, boolean checkEngines, VoteContext context)
             throws SQLException {
         transitionTo(Phase.IN_DOUBT);
         try {
-            finalStatements.send(connection, writes, checkEngines);
+            xa.end(connection, writes, checkEngines, command);
         } catch (SQLException e) {
             if (!MySqlErrors.provesUnprepared(e) || !driver.isSessionOf(connection)) {
                 BorrowedConnection.discard(connection);
@@ -363,9 +355,7 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public Exception translateVoteFailure(SQLException e) {
-        return MySqlRefusals.ofPrepare(key, e)
-                .<Exception>map(refused -> refused)
-                .orElse(e);
+        return MySqlRefusals.ofPrepare(key, e);
     }
 
     @Override

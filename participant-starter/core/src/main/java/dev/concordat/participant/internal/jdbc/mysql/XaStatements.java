@@ -44,27 +44,24 @@ final class XaStatements {
     }
 
     /**
-     * Runs the writes to the fence table, prepares the transaction and detaches it from the session. MariaDB detaches
-     * only in the mode for replaying a binary log. Without it the connection would have to be closed, and a commit that
-     * races with the disconnect can report success and commit nothing.
+     * Returns the command that prepares the transaction and detaches it from the session. MariaDB detaches only in the
+     * mode for replaying a binary log. Without it the connection would have to be closed, and a commit that races with
+     * the disconnect can report success and commit nothing.
+     */
+    String prepareCommand() {
+        return (mariaDb ? "set statement pseudo_slave_mode = 1 for " : "") + "xa prepare " + xid;
+    }
+
+    String onePhaseCommand() {
+        return "xa commit " + xid + " one phase";
+    }
+
+    /**
+     * Runs the writes to the fence table, and then the command that prepares or commits the transaction.
      *
      * @param checkEngines whether to fail after a write to a non-transactional table; costs MySQL two more round trips
      */
-    void prepare(Connection connection, List<String> writes, boolean checkEngines) throws SQLException {
-        end(
-                connection,
-                writes,
-                checkEngines,
-                (mariaDb ? "set statement pseudo_slave_mode = 1 for " : "") + "xa prepare " + xid);
-    }
-
-    /** Like {@link #prepare}, but commits the transaction. */
-    void commitOnePhase(Connection connection, List<String> writes, boolean checkEngines) throws SQLException {
-        end(connection, writes, checkEngines, "xa commit " + xid + " one phase");
-    }
-
-    private void end(Connection connection, List<String> writes, boolean checkEngines, String command)
-            throws SQLException {
+    void end(Connection connection, List<String> writes, boolean checkEngines, String command) throws SQLException {
         if (mariaDb) {
             List<String> statements = new ArrayList<>(checkEngines ? ENGINE_CHECK : List.of());
             statements.addAll(writes);
