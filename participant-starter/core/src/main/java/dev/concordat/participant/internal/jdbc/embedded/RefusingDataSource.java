@@ -1,8 +1,19 @@
 package dev.concordat.participant.internal.jdbc.embedded;
 
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
@@ -12,21 +23,90 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
  */
 public final class RefusingDataSource extends DelegatingDataSource {
 
-    private final EmbeddedDatabaseGuard guard;
+    private final String name;
 
     /** {@code name} is the name to list in {@code concordat.participant.excluded-data-sources} to exclude it. */
     public RefusingDataSource(DataSource target, String name) {
         super(target);
-        this.guard = new EmbeddedDatabaseGuard(name);
+        this.name = name;
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        return guard.wrap(super.getConnection());
+        return wrap(super.getConnection());
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        return guard.wrap(super.getConnection(username, password));
+        return wrap(super.getConnection(username, password));
+    }
+
+    /** Dynamic proxies suffice, because embedded databases are meant for tests. */
+    private Connection wrap(Connection connection) {
+        return (Connection) proxy(ConnectionProxy.class, (self, method, arguments) -> {
+            if (method.getName().equals("getTargetConnection")) {
+                return connection;
+            }
+            Object result = call(self, connection, method, arguments);
+            return result instanceof Statement statement
+                    ? wrap((Connection) self, statement, method.getReturnType())
+                    : result;
+        });
+    }
+
+    /** Rejects a statement's execution rather than its creation, which may precede the transaction. */
+    private Object wrap(Connection owner, Statement statement, Class<?> type) {
+        return proxy(type, (self, method, arguments) -> {
+            if (method.getName().equals("getConnection")) {
+                return owner;
+            }
+            if (method.getName().startsWith("execute") || method.getName().equals("addBatch")) {
+                check(method.getName().equals("executeQuery"));
+            }
+            return call(self, statement, method, arguments);
+        });
+    }
+
+    private static Object proxy(Class<?> type, InvocationHandler handler) {
+        return Proxy.newProxyInstance(RefusingDataSource.class.getClassLoader(), new Class<?>[] {type}, handler);
+    }
+
+    /** Invokes the target's method, except that a proxy equals only itself. */
+    @SuppressWarnings("ReferenceEquality")
+    private static @Nullable Object call(Object self, Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        if (method.getName().equals("equals") && arguments != null && arguments.length == 1) {
+            return self == arguments[0];
+        }
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    /** Also marks the transaction rollback-only, because the application may swallow the exception. */
+    private void check(boolean isQuery) {
+        BranchScope.current().ifPresent(scope -> {
+            if (scope.isReadOnly()) {
+                if (isQuery && scope.snapshot().isPresent()) {
+                    throw SnapshotGuard.reject(
+                            scope,
+                            "the DataSource '" + name + "' is an embedded database, which has no snapshots."
+                                    + " Query it in GlobalTransactionContext.outside(...)");
+                }
+                if (isQuery) {
+                    return;
+                }
+                throw Guards.WRITES.rejectWrite(scope, "a statement tried to write to an embedded database", null);
+            }
+            String reason = "the DataSource '" + name
+                    + "' is an embedded in-memory database, which cannot participate in global"
+                    + " transactions and would keep its writes after an abort. Use PostgreSQL, MySQL or MariaDB"
+                    + " wherever global transactions run, including tests, or give up atomicity"
+                    + " for it with concordat.participant.excluded-data-sources=" + name;
+            scope.branches().setRollbackOnly("branch-refused", reason);
+            throw new BranchRefusedException(scope.transaction(), reason);
+        });
     }
 }
