@@ -134,7 +134,8 @@ final class BranchSearch {
 
     private Optional<BranchEvidence> readEvidence(ParticipatingDatabase database) {
         try {
-            Optional<BranchEvidence> evidence = Optional.of(database.resource().readEvidence(key));
+            Optional<BranchEvidence> evidence =
+                    Optional.of(database.resource().branches().readEvidence(key));
             database.markReachable();
             return evidence;
         } catch (RuntimeException e) {

@@ -124,10 +124,7 @@ public final class Databases {
     public Location locate(Connection connection) throws SQLException {
         ConnectionMetadata metadata = dialects.metadata(connection);
         for (ParticipatingDatabase reader : readers) {
-            if (reader.sharesOriginWith(metadata.database())
-                    && reader.metadata()
-                            .filter(own -> own.role().equals(metadata.role()))
-                            .isPresent()) {
+            if (reader.sharesOriginAndRoleWith(metadata)) {
                 return new Location.Found(reader, null, metadata, true);
             }
         }

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchAction;
-import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.OrderType;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
@@ -27,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -38,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcResource implements DefaultResource {
 
     private final PreparedBranches branches;
-    private final DeferredCallbacks callbacks;
     private final HeldTransactions held;
     private final PhaseTwoExecutor executor;
 
@@ -50,7 +47,6 @@ public final class JdbcResource implements DefaultResource {
             DeferredCallbacks callbacks,
             HeldTransactions held,
             SlotAllocator slots) {
-        this.callbacks = callbacks;
         this.held = held;
         this.branches = new PreparedBranches(phaseTwo, owner, journal, slots);
         this.executor = new PhaseTwoExecutor(branches, callbacks, held);
@@ -67,11 +63,6 @@ public final class JdbcResource implements DefaultResource {
     /** Returns the participant whose branches this resource finishes. */
     public Gid.Owner owner() {
         return branches.owner();
-    }
-
-    /** Returns the evidence about a branch; see {@link PreparedBranches#readEvidence}. */
-    BranchEvidence readEvidence(BranchKey key) {
-        return branches.readEvidence(key);
     }
 
     /** Returns the mark of another instance that holds this transaction open in this database. */
@@ -95,24 +86,9 @@ public final class JdbcResource implements DefaultResource {
         return branches.gidCache().get(key).isPresent() || held.contains(key);
     }
 
-    /**
-     * Runs the deferred callbacks of branches that another instance has finished, since coordinators deliver an order
-     * to any instance. Queries the database only if callbacks are waiting.
-     *
-     * @param prepared the gids from the last scan, whose branches are not finished yet
-     */
+    /** See {@link PhaseTwoExecutor#fireCompletedCallbacks}. */
     void fireCompletedCallbacks(Set<String> prepared) {
-        if (!callbacks.mayHavePending()) {
-            return;
-        }
-        List<BranchKey> awaited = branches.gidCache().all().entrySet().stream()
-                .filter(entry -> !prepared.contains(entry.getValue()))
-                .map(Map.Entry::getKey)
-                .filter(executor::hasPendingCallbacks)
-                .toList();
-        if (!awaited.isEmpty()) {
-            executor.fireCompletedCallbacks(awaited).forEach(branches.gidCache()::remove);
-        }
+        executor.fireCompletedCallbacks(prepared);
     }
 
     /** Returns the transactions that this instance holds open. */

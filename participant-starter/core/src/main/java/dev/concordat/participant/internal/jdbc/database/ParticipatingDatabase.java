@@ -171,6 +171,14 @@ public final class ParticipatingDatabase {
         return cached != null && cached.database().sharesOriginWith(database);
     }
 
+    /** Whether phase two connects to the session's database or to a physical copy of it, with the session's role. */
+    public boolean sharesOriginAndRoleWith(ConnectionMetadata session) {
+        ConnectionMetadata cached = metadata.get();
+        return cached != null
+                && cached.database().sharesOriginWith(session.database())
+                && cached.role().equals(session.role());
+    }
+
     /** Marks the database unreachable; returns false if it already was. */
     boolean markUnreachable() {
         return unreachable.compareAndSet(false, true);

@@ -19,7 +19,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.WireName;
-import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -131,21 +131,27 @@ final class PhaseTwoExecutor {
         held.fireCallbacks(key, committed);
     }
 
-    /** Whether callbacks wait here for the outcome of this branch. */
-    boolean hasPendingCallbacks(BranchKey key) {
-        return callbacks.hasPending(key) || held.hasPendingCallbacks(key);
-    }
-
     /**
-     * Runs the deferred callbacks of branches whose order went to another instance. Only a fence row proves that a
-     * branch is finished: without one, it may be about to be prepared or to get its tombstone.
+     * Runs the deferred callbacks of branches that another instance has finished, since coordinators deliver an order
+     * to any instance. Queries the database only if callbacks are waiting. Only a fence row proves that a branch is
+     * finished: without one, it may be about to be prepared or to get its tombstone.
      *
-     * @return the finished branches
+     * @param prepared the gids from the last scan, whose branches are not finished yet
      */
-    Set<BranchKey> fireCompletedCallbacks(Collection<BranchKey> awaited) {
-        Map<BranchKey, FenceKind> finished = journal.findAll(awaited);
-        finished.forEach((key, kind) -> fireCallbacks(key, kind == FenceKind.WORK));
-        return finished.keySet();
+    void fireCompletedCallbacks(Set<String> prepared) {
+        if (!callbacks.mayHavePending()) {
+            return;
+        }
+        List<BranchKey> awaited = branches.gidCache().all().entrySet().stream()
+                .filter(entry -> !prepared.contains(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(key -> callbacks.hasPending(key) || held.hasPendingCallbacks(key))
+                .toList();
+        if (!awaited.isEmpty()) {
+            Map<BranchKey, FenceKind> finished = journal.findAll(awaited);
+            finished.forEach((key, kind) -> fireCallbacks(key, kind == FenceKind.WORK));
+            finished.keySet().forEach(branches.gidCache()::remove);
+        }
     }
 
     private WriteResult perform(BranchAction<?> action, BranchKey key, String gid, @Nullable String role) {

@@ -67,7 +67,7 @@ final class DatabaseEntries {
      */
     boolean deduplicate(DatabaseEntry entry, ConnectionMetadata metadata) {
         for (DatabaseEntry other : List.copyOf(entries)) {
-            if (other.database().equals(entry.database()) || !isCopyWithSameRole(other, metadata)) {
+            if (other.database().equals(entry.database()) || !other.database().sharesOriginAndRoleWith(metadata)) {
                 continue;
             }
             // The other member's metadata may predate a restart or a failover.
@@ -81,14 +81,6 @@ final class DatabaseEntries {
             }
         }
         return true;
-    }
-
-    private static boolean isCopyWithSameRole(DatabaseEntry other, ConnectionMetadata metadata) {
-        return other.database()
-                .metadata()
-                .filter(otherMetadata -> otherMetadata.database().sharesOriginWith(metadata.database()))
-                .filter(otherMetadata -> otherMetadata.role().equals(metadata.role()))
-                .isPresent();
     }
 
     void remove(DatabaseEntry entry) {

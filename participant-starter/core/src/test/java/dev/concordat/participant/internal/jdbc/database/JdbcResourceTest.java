@@ -314,13 +314,13 @@ class JdbcResourceTest {
 
     @Test
     void lookupReportsWhetherABranchIsPreparedAndByWhichRole() {
-        assertThat(resource.readEvidence(KEY)).isInstanceOf(BranchEvidence.Absent.class);
+        assertThat(resource.branches().readEvidence(KEY)).isInstanceOf(BranchEvidence.Absent.class);
         givenPrepared("app", true, true);
-        assertThat(resource.readEvidence(KEY)).isInstanceOf(BranchEvidence.Prepared.class);
+        assertThat(resource.branches().readEvidence(KEY)).isInstanceOf(BranchEvidence.Prepared.class);
 
         givenPrepared("stranger", false, false);
 
-        assertThat(resource.readEvidence(KEY)).isEqualTo(new BranchEvidence.Foreign("stranger", "app"));
+        assertThat(resource.branches().readEvidence(KEY)).isEqualTo(new BranchEvidence.Foreign("stranger", "app"));
     }
 
     @Test
