@@ -22,12 +22,8 @@ public final class EarlyPrepareBranch extends LocalBranch {
     private final DeferredCallbacks callbacks;
 
     private EarlyPrepareBranch(
-            BranchScope scope,
-            BranchId id,
-            BranchTransaction transaction,
-            Connection connection,
-            DeferredCallbacks callbacks) {
-        super(scope, id, transaction);
+            BranchScope scope, BranchTransaction transaction, Connection connection, DeferredCallbacks callbacks) {
+        super(scope, transaction.key().branch(), transaction);
         this.connection = connection;
         this.callbacks = callbacks;
     }
@@ -46,7 +42,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
                     .recordVote(id, Vote.REFUSED, LocalWorkResolver.current(), "it could not be started: " + e);
             throw e;
         }
-        return new EarlyPrepareBranch(scope, id, transaction, connection, callbacks);
+        return new EarlyPrepareBranch(scope, transaction, connection, callbacks);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -198,11 +197,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
                     if (method.getReturnType() == ResultSet.class) {
                         beforeImplicitBegin();
                     }
-                    try {
-                        return method.invoke(metadata, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
+                    return InterceptingStatement.call(metadata, method, arguments);
                 });
     }
 

@@ -62,17 +62,6 @@ public final class EnlistingDataSource extends DelegatingDataSource {
                 () -> lazyDataSource.getConnection(username, password));
     }
 
-    /**
-     * Checks whether this DataSource's connections enlist, by acquiring and releasing one.
-     *
-     * @throws SQLException if no connection can be acquired
-     */
-    public static boolean providesEnlistingConnections(DataSource dataSource) throws SQLException {
-        try (Connection connection = dataSource.getConnection()) {
-            return connection.isWrapperFor(EnlistingConnection.class);
-        }
-    }
-
     /** Returns whether the connection comes from a DataSource that participates. */
     public static boolean enlists(Connection connection) throws SQLException {
         return connection.isWrapperFor(EnlistingConnection.class);

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -118,8 +119,8 @@ public final class StrayDataSources implements SmartInitializingSingleton {
 
     /** Inspects a connection, because some wrappers do not expose their target. */
     private static boolean returnsEnlistingConnections(String name, DataSource dataSource) {
-        try {
-            return EnlistingDataSource.providesEnlistingConnections(dataSource);
+        try (Connection connection = dataSource.getConnection()) {
+            return EnlistingDataSource.enlists(connection);
         } catch (SQLException | RuntimeException e) {
             LOG.warn(
                     "Could not determine whether a DataSource participates in global"

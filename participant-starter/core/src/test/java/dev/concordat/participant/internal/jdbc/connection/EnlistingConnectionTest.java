@@ -234,9 +234,11 @@ class EnlistingConnectionTest {
 
     @Test
     void enlistingDataSourceIsRecognizedAndNotWrappedTwice() throws SQLException {
-        assertThat(EnlistingDataSource.providesEnlistingConnections(fixture.dataSource))
-                .isTrue();
-        assertThat(EnlistingDataSource.providesEnlistingConnections(server)).isFalse();
+        try (Connection enlisting = fixture.dataSource.getConnection();
+                Connection plain = server.getConnection()) {
+            assertThat(EnlistingDataSource.enlists(enlisting)).isTrue();
+            assertThat(EnlistingDataSource.enlists(plain)).isFalse();
+        }
         EnlistingDataSource twice = new EnlistingDataSource(fixture.dataSource, mock());
 
         assertThat(twice.getConnection().unwrap(EnlistingConnection.class).delegate())
