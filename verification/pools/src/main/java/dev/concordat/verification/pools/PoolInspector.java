@@ -61,17 +61,21 @@ public final class PoolInspector {
     /** Does the same, and counts the stored rows on {@code observer}, a connection outside the pool. */
     public void assertUnchanged(String after, Connection observer) throws SQLException {
         List<Connection> connections = new ArrayList<>();
+        List<Map<String, Object>> states = new ArrayList<>();
         try {
             for (int i = 0; i < size; i++) {
                 connections.add(pool.getConnection());
             }
             for (Connection connection : connections) {
                 endValidation(connection);
-                assertThat(state(connection)).as("a connection after %s", after).containsExactlyEntriesOf(initial);
+                states.add(state(connection));
                 try (Statement statement = connection.createStatement()) {
                     writes += statement.executeUpdate("insert into plain_write values (1)");
                 }
-                commitIfManual(connection);
+                // An application relies on the pool's configuration, and does not query the connection's mode.
+                if (Boolean.FALSE.equals(initial.get("autoCommit"))) {
+                    commitIfManual(connection);
+                }
             }
         } finally {
             for (Connection connection : connections) {
@@ -81,6 +85,9 @@ public final class PoolInspector {
         assertThat(count(observer, "plain_write"))
                 .as("plain writes after %s", after)
                 .isEqualTo(writes);
+        for (Map<String, Object> state : states) {
+            assertThat(state).as("a connection after %s", after).containsExactlyEntriesOf(initial);
+        }
     }
 
     /** Counts committed rows on a connection of its own. */

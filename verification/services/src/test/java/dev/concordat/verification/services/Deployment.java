@@ -89,10 +89,10 @@ final class Deployment {
                 surroundings.broker.messages());
     }
 
-    void assertConnectionsClean() {
+    void assertConnectionsClean(String after) {
         Background.await("the check of connections and row locks", Background.supply(() -> {
-            caller.assertPoolUnchanged();
-            callee.instance().assertPoolUnchanged();
+            caller.assertPoolUnchanged(after);
+            callee.instance().assertPoolUnchanged(after);
             tables.forEach(own -> own.awaitUnlocked(firstCustomer));
             return true;
         }));

@@ -82,8 +82,8 @@ final class Instance implements AutoCloseable {
                 : httpPort();
     }
 
-    void assertPoolUnchanged() throws SQLException {
-        inspector.assertUnchanged("the plan", tables.connection);
+    void assertPoolUnchanged(String after) throws SQLException {
+        inspector.assertUnchanged(after, tables.connection);
     }
 
     /** Returns a future that completes when the shutdown begins. */

@@ -18,6 +18,8 @@ final class Runner implements AutoCloseable {
             if (deployment == null || !deployment.service.equals(example.service())) {
                 close();
                 deployment = new Deployment(example.service(), resources);
+                rule = Violation.Rule.CLEAN;
+                deployment.assertConnectionsClean("the start");
             }
             rule = Violation.Rule.CLEAN;
             commits += new Trial(deployment, example.plan()).run() ? 1 : 0;

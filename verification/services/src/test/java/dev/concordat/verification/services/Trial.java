@@ -112,7 +112,7 @@ final class Trial {
 
     /** Uses the plan's connections, caches and kind of thread again, without a transaction. */
     private void verifyClean(Effects effects) {
-        deployment.assertConnectionsClean();
+        deployment.assertConnectionsClean("the plan");
         requireEqual(Rule.CLEAN, "plain reads after the plan", expectedReads(effects), deployment.sendPlain(reads));
         Plan writes = Plan.of(
                 plan.threading() == Threading.COMMON_POOL ? Threading.WRAPPED_COMMON_POOL : plan.threading(),
