@@ -79,14 +79,8 @@ public final class Shell {
                     .usage(out, Ansi.OFF);
             return 0;
         }
-        if (args.getFirst().equals(Audit.COMMAND)) {
-            return Audit.run(args.subList(1, args.size()), environment, out, err);
-        }
-        if (args.getFirst().equals(Audit.LOST)) {
-            return Audit.lost(args.subList(1, args.size()), environment, out, err);
-        }
-        if (args.getFirst().equals(Audit.DRAINED)) {
-            return Audit.drained(args.subList(1, args.size()), environment, out, err);
+        if (AUDIT_COMMANDS.contains(args.getFirst())) {
+            return Audit.run(args.getFirst(), args.subList(1, args.size()), environment, out, err);
         }
         CommonOptions commonOptions = new CommonOptions();
         CommandLine commandLine = commandLine(commonOptions);

@@ -18,8 +18,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
-import java.util.function.ToIntBiFunction;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /**
@@ -37,9 +38,19 @@ public final class Audit {
     /** The name of the command that checks whether a cluster has finished draining. */
     public static final String DRAINED = "drained";
 
-    private static final int EXIT_QUERY_FAILED = 1;
+    static final int EXIT_QUERY_FAILED = 1;
 
-    private Audit() {}
+    private final AuditOptions options;
+    private final Secrets secrets;
+    private final PrintStream out;
+    private final PrintStream err;
+
+    private Audit(AuditOptions options, Map<String, String> environment, PrintStream out, PrintStream err) {
+        this.options = options;
+        this.secrets = Secrets.of(environment, options.tokenFile());
+        this.out = out;
+        this.err = err;
+    }
 
     /** Returns the picocli declarations of the three commands, from which their help is generated. */
     public static List<CommandLine> commands() {
@@ -50,105 +61,23 @@ public final class Audit {
     }
 
     /**
-     * Runs the audit and prints the report to {@code out}; progress and errors go to {@code err}.
+     * Runs one of the three commands and prints its report to {@code out}; progress and errors go to {@code err}.
      *
      * @param arguments the arguments after the command's name
-     * @return exit code: 0 nothing wrong, 3 violations, 4 warnings, 1 the query failed
+     * @return the exit code of the report's verdict, or 1 if the query failed
      */
-    public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return runCommand(
-                "Concordat could not audit. ",
-                arguments,
-                new AuditArguments.ForAudit(),
-                environment,
-                err,
-                (auditOptions, secrets) -> {
-                    List<ClusterTarget> targets = ClusterTargets.group(auditOptions.targets(), secrets.token());
-                    if (targets.size() > 1) {
-                        ClusterAudits audits = ClusterAudits.run(
-                                targets, clusterTarget -> audit(auditOptions.withTarget(clusterTarget), secrets, err));
-                        out.print(auditOptions.json() ? audits.json() + "\n" : audits.text());
-                        out.flush();
-                        return audits.exitCode();
-                    }
-                    ClusterTarget target =
-                            (auditOptions.targets().size() == 1 ? auditOptions.targets() : targets).getFirst();
-                    AuditResult auditResult = audit(auditOptions.withTarget(target), secrets, err);
-                    out.print(auditOptions.json() ? JsonReport.of(auditResult) + "\n" : TextReport.of(auditResult));
-                    out.flush();
-                    return auditResult.verdict().exitCode();
-                });
-    }
-
-    /**
-     * Lists the prepared branches whose decision a restore has lost, the evidence, and the SQL that completes them.
-     *
-     * @param arguments the arguments after the command's name
-     * @return exit code: 0 nothing is lost, 4 something is, 1 the query failed
-     */
-    public static int lost(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return runCommand(
-                "lost: ", arguments, new AuditArguments.ForLost(), environment, err, (auditOptions, secrets) -> {
-                    EvidenceCollector collector = collector(
-                            auditOptions.withTarget(
-                                    requireSingle(ClusterTargets.group(auditOptions.targets(), secrets.token()))),
-                            secrets,
-                            err);
-                    Evidence evidence = collector.collectLost();
-                    LostReport report = new LostReport(
-                            evidence,
-                            collector.lostUntil(),
-                            urls(auditOptions),
-                            InitiatorLogs.read(auditOptions.logs()));
-                    out.print(auditOptions.json() ? report.json() + "\n" : report.text());
-                    out.flush();
-                    return report.verdict().exitCode();
-                });
-    }
-
-    /**
-     * Checks whether a cluster has finished draining.
-     *
-     * @param arguments the arguments after the command's name
-     * @return exit code: 0 it has, 4 not yet, 1 the query failed
-     */
-    public static int drained(
-            List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return runCommand(
-                "drained: ", arguments, new AuditArguments.ForDrained(), environment, err, (parsed, secrets) -> {
-                    AuditOptions auditOptions = parsed.withTarget(
-                            requireSingle(ClusterTargets.identify(parsed.targets(), secrets.token())));
-                    DrainReport report = DrainReport.read(
-                            auditOptions,
-                            readers(auditOptions, secrets),
-                            new ClusterClient(auditOptions.coordinators(), secrets.token()),
-                            Instant.now());
-                    out.print(auditOptions.json() ? report.json() + "\n" : report.text());
-                    out.flush();
-                    return report.verdict().exitCode();
-                });
-    }
-
-    private static ClusterTarget requireSingle(List<ClusterTarget> targets) {
-        if (targets.size() > 1) {
-            throw new ClientFailure(
-                    "This command works on one cluster, and --coordinator names several", "Name the nodes of one");
-        }
-        return targets.getFirst();
-    }
-
-    private static int runCommand(
-            String errorPrefix,
-            List<String> arguments,
-            AuditArguments command,
-            Map<String, String> environment,
-            PrintStream err,
-            ToIntBiFunction<AuditOptions, Secrets> body) {
+    public static int run(
+            String command, List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
+        String errorPrefix = command.equals(COMMAND) ? "Concordat could not audit. " : command + ": ";
+        AuditArguments declaration =
+                switch (command) {
+                    case COMMAND -> new AuditArguments.ForAudit();
+                    case LOST -> new AuditArguments.ForLost();
+                    case DRAINED -> new AuditArguments.ForDrained();
+                    default -> throw new IllegalArgumentException("There is no command " + command);
+                };
         try {
-            AuditOptions auditOptions = AuditOptions.parse(arguments, command);
-            Secrets secrets = Secrets.of(environment, auditOptions.tokenFile());
-            secrets.warnIfUnencrypted(auditOptions.coordinators(), err);
-            return body.applyAsInt(auditOptions, secrets);
+            return new Audit(AuditOptions.parse(arguments, declaration), environment, out, err).run(declaration);
         } catch (ClientFailure failure) {
             err.println(errorPrefix + failure.getMessage());
             return EXIT_QUERY_FAILED;
@@ -164,45 +93,103 @@ public final class Audit {
         }
     }
 
-    private static Map<String, String> urls(AuditOptions auditOptions) {
+    private int run(AuditArguments command) {
+        secrets.warnIfUnencrypted(options.coordinators(), err);
+        return switch (command) {
+            case AuditArguments.ForAudit audit -> auditAll();
+            case AuditArguments.ForLost lost -> lost();
+            case AuditArguments.ForDrained drained -> drained();
+        };
+    }
+
+    private int auditAll() {
+        List<ClusterTarget> targets = ClusterTargets.group(options.targets(), secrets.token());
+        if (targets.size() > 1) {
+            ClusterAudits audits = ClusterAudits.run(targets, this::audit);
+            print(audits::json, audits::text);
+            return audits.exitCode();
+        }
+        AuditResult result = audit((options.targets().size() == 1 ? options.targets() : targets).getFirst());
+        print(() -> JsonReport.of(result), () -> TextReport.of(result));
+        return result.verdict().exitCode();
+    }
+
+    private AuditResult audit(ClusterTarget target) {
+        EvidenceCollector collector = collector(target);
+        Evidence first = collector.firstPass(options.since());
+        List<Finding> findings = AuditRules.evaluate(first);
+        SortedSet<TransactionId> suspects = AuditRules.suspects(first, findings);
+        if (!suspects.isEmpty()) {
+            err.println("checking " + suspects.size() + " transactions again in "
+                    + options.settle().toMillis() / 1000.0 + " s");
+            Pause.sleep(options.settle());
+            Evidence second = collector.secondPass(suspects, first.participantDatabases());
+            findings = AuditRules.confirmed(findings, AuditRules.evaluate(second));
+        }
+        return new AuditResult(first, findings, urls(), Invocation.current(target.urls()));
+    }
+
+    /** Lists the prepared branches whose decision a restore has lost, the evidence, and the SQL that completes them. */
+    private int lost() {
+        EvidenceCollector collector =
+                collector(requireSingle(ClusterTargets.group(options.targets(), secrets.token())));
+        Evidence evidence = collector.collectLost();
+        LostReport report = new LostReport(evidence, collector.lostUntil(), urls(), InitiatorLogs.read(options.logs()));
+        print(report::json, report::text);
+        return report.verdict().exitCode();
+    }
+
+    /** Checks whether a cluster has finished draining. */
+    private int drained() {
+        ClusterTarget target = requireSingle(ClusterTargets.identify(options.targets(), secrets.token()));
+        DrainReport report =
+                DrainReport.read(clusterOf(target), options.quiet(), readers(target), client(target), Instant.now());
+        print(report::json, report::text);
+        return report.verdict().exitCode();
+    }
+
+    private static ClusterTarget requireSingle(List<ClusterTarget> targets) {
+        if (targets.size() > 1) {
+            throw new ClientFailure(
+                    "This command works on one cluster, and --coordinator names several", "Name the nodes of one");
+        }
+        return targets.getFirst();
+    }
+
+    private void print(Supplier<String> json, Supplier<String> text) {
+        out.print(options.json() ? json.get() + "\n" : text.get());
+        out.flush();
+    }
+
+    private Map<String, String> urls() {
         Map<String, String> urls = new LinkedHashMap<>();
-        auditOptions.databases().forEach((name, url) -> urls.put(name, url.redacted()));
+        options.databases().forEach((name, url) -> urls.put(name, url.redacted()));
         return urls;
     }
 
-    private static List<DatabaseReader> readers(AuditOptions auditOptions, Secrets secrets) {
+    private String clusterOf(ClusterTarget target) {
+        return Objects.requireNonNullElse(target.id(), options.cluster());
+    }
+
+    private ClusterClient client(ClusterTarget target) {
+        return new ClusterClient(target.urls(), secrets.token());
+    }
+
+    private List<DatabaseReader> readers(ClusterTarget target) {
         List<DatabaseReader> databases = new ArrayList<>();
-        auditOptions
-                .databases()
-                .forEach((name, url) -> databases.add(new DatabaseReader(
-                        name, url, auditOptions.cluster(), auditOptions.user(), secrets, ReadLimits.DEFAULT)));
+        options.databases()
+                .forEach((name, url) -> databases.add(
+                        new DatabaseReader(name, url, clusterOf(target), options.user(), secrets, ReadLimits.DEFAULT)));
         return databases;
     }
 
-    private static EvidenceCollector collector(AuditOptions auditOptions, Secrets secrets, PrintStream err) {
+    private EvidenceCollector collector(ClusterTarget target) {
         return new EvidenceCollector(
-                auditOptions.cluster(),
-                readers(auditOptions, secrets),
-                new ClusterClient(auditOptions.coordinators(), secrets.token()),
-                auditOptions.fenceRetention(),
+                clusterOf(target),
+                readers(target),
+                client(target),
+                options.fenceRetention(),
                 InstantSource.system(),
                 err);
-    }
-
-    private static AuditResult audit(AuditOptions auditOptions, Secrets secrets, PrintStream err) {
-        EvidenceCollector collector = collector(auditOptions, secrets, err);
-        Invocation invocation = Invocation.current(auditOptions.coordinators());
-        Evidence first = collector.firstPass(auditOptions.since());
-        List<Finding> findings = AuditRules.evaluate(first);
-        SortedSet<TransactionId> suspects = AuditRules.suspects(first, findings);
-        if (suspects.isEmpty()) {
-            return new AuditResult(first, findings, urls(auditOptions), invocation);
-        }
-        err.println("checking " + suspects.size() + " transactions again in "
-                + auditOptions.settle().toMillis() / 1000.0 + " s");
-        Pause.sleep(auditOptions.settle());
-        List<Finding> secondFindings =
-                AuditRules.evaluate(collector.secondPass(suspects, first.participantDatabases()));
-        return new AuditResult(first, AuditRules.confirmed(findings, secondFindings), urls(auditOptions), invocation);
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Declares the command lines of {@code audit}, {@code lost} and {@code drained}. {@link AuditOptions} validates the values. */
-abstract class AuditArguments {
+abstract sealed class AuditArguments {
 
     static final String SEE_HELP = "--help lists the options";
 

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,22 +46,6 @@ record AuditOptions(
 
     List<URI> coordinators() {
         return ClusterTargets.urls(targets);
-    }
-
-    /** Returns these options for one of the clusters. */
-    AuditOptions withTarget(ClusterTarget clusterTarget) {
-        return new AuditOptions(
-                List.of(clusterTarget),
-                databases,
-                Objects.requireNonNullElse(clusterTarget.id(), cluster),
-                user,
-                tokenFile,
-                json,
-                since,
-                settle,
-                fenceRetention,
-                quiet,
-                logs);
     }
 
     /**

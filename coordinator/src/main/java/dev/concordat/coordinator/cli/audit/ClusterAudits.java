@@ -26,8 +26,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
 
-    private static final int EXIT_QUERY_FAILED = 1;
-
     /** Audits one cluster after the other. Each audit's remarks about the other audited clusters are dropped. */
     static ClusterAudits run(List<ClusterTarget> targets, Function<ClusterTarget, AuditResult> audit) {
         List<AuditResult> results = new ArrayList<>();
@@ -99,7 +97,7 @@ record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
 
     /** A violation outranks a cluster that could not be audited. */
     int exitCode() {
-        return failures.isEmpty() || verdict() == Verdict.VIOLATIONS ? verdict().exitCode() : EXIT_QUERY_FAILED;
+        return failures.isEmpty() || verdict() == Verdict.VIOLATIONS ? verdict().exitCode() : Audit.EXIT_QUERY_FAILED;
     }
 
     String text() {
@@ -115,7 +113,7 @@ record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
         ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put(
                 "verdict",
-                exitCode() == EXIT_QUERY_FAILED
+                exitCode() == Audit.EXIT_QUERY_FAILED
                         ? "incomplete"
                         : verdict().name().toLowerCase(Locale.ROOT));
         root.put("exitCode", exitCode());

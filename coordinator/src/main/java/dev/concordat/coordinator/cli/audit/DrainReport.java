@@ -9,6 +9,7 @@ import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +30,12 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
 
     /** Reads the databases first: a branch that is finished afterwards was decided, which the cluster then shows. */
     static DrainReport read(
-            AuditOptions auditOptions, List<DatabaseReader> databases, ClusterClient clusterClient, Instant now) {
+            String cluster, Duration quiet, List<DatabaseReader> databases, ClusterClient clusterClient, Instant now) {
         List<String> remaining = new ArrayList<>();
         for (DatabaseReader database : databases) {
             DatabaseReading reading = database.readByIds(List.of());
             reading.prepared().stream()
-                    .filter(branch -> branch.cluster().equals(auditOptions.cluster()))
+                    .filter(branch -> branch.cluster().equals(cluster))
                     .collect(Collectors.groupingBy(
                             branch -> branch.messages() == null ? "branches prepared" : "branches with held messages",
                             TreeMap::new,
@@ -47,15 +48,15 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
                     .ifPresent(view -> remaining.add("transactions are " + status + ", such as " + view.transaction()));
         }
         newest(clusterClient, "")
-                .filter(view -> view.createdAt().isAfter(now.minus(auditOptions.quiet())))
+                .filter(view -> view.createdAt().isAfter(now.minus(quiet)))
                 .ifPresent(view -> remaining.add("a transaction began at " + view.createdAt() + ", within the last "
-                        + auditOptions.quiet().toSeconds()
-                        + " s; check that all initiators have concordat.coordinator.clusters." + auditOptions.cluster()
+                        + quiet.toSeconds()
+                        + " s; check that all initiators have concordat.coordinator.clusters." + cluster
                         + ".draining=true"));
         firstLock(clusterClient)
                 .ifPresent(name -> remaining.add("locks are held or waited for, such as '" + name + "'"));
         clusterClient.urls().forEach(node -> undecided(clusterClient, node).ifPresent(remaining::add));
-        return new DrainReport(auditOptions.cluster(), remaining, databases.size());
+        return new DrainReport(cluster, remaining, databases.size());
     }
 
     private static Optional<TransactionView> newest(ClusterClient clusterClient, String query) {
