@@ -15,9 +15,6 @@ final class Advice {
     /** A grace period, because the log enforces a deadline shortly after it has passed. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    /** A placeholder that the user must replace in a copied command; it is rejected if unchanged. */
-    static final String REASON_PLACEHOLDER = Description.REASON_PLACEHOLDER;
-
     private Advice() {}
 
     /** Describes the transaction's state in one sentence. */
@@ -90,13 +87,11 @@ final class Advice {
                                 + " cannot cancel it, so earlier steps wait. Fix the cause of its error, and retry:",
                         "retry",
                         transaction),
-                NextStep.of(
+                resolve(
                         "Or undo the step manually and record that, after which the earlier steps are cancelled:",
-                        "resolve",
                         transaction,
                         step.branch(),
-                        "--outcome=aborted",
-                        "--reason=" + REASON_PLACEHOLDER));
+                        "aborted"));
     }
 
     private static List<NextStep> ofHazard(String transaction, BranchView branch) {
@@ -111,20 +106,12 @@ final class Advice {
                                 + " configured), retry, which is always safe:",
                         "retry",
                         transaction),
-                NextStep.of(
-                        "If the work is in the data, record that:",
-                        "resolve",
-                        transaction,
-                        name,
-                        "--outcome=committed",
-                        "--reason=" + REASON_PLACEHOLDER),
-                NextStep.of(
+                resolve("If the work is in the data, record that:", transaction, name, "committed"),
+                resolve(
                         "If it is not, and you have repaired the data or accept the loss:",
-                        "resolve",
                         transaction,
                         name,
-                        "--outcome=aborted",
-                        "--reason=" + REASON_PLACEHOLDER));
+                        "aborted"));
     }
 
     private static List<NextStep> ofUndelivered(String transaction, BranchView branch) {
@@ -151,13 +138,21 @@ final class Advice {
                 ? List.of(retry)
                 : List.of(
                         retry,
-                        NextStep.of(
+                        resolve(
                                 "Only if " + participant
                                         + " will never come back, because its data is permanently lost, resolve the branch manually:",
-                                "resolve",
                                 transaction,
                                 branch.branch(),
-                                "--outcome=aborted",
-                                "--reason=" + REASON_PLACEHOLDER));
+                                "aborted"));
+    }
+
+    private static NextStep resolve(String text, String transaction, String branch, String outcome) {
+        return NextStep.of(
+                text,
+                "resolve",
+                transaction,
+                branch,
+                "--outcome=" + outcome,
+                "--reason=" + Description.REASON_PLACEHOLDER);
     }
 }

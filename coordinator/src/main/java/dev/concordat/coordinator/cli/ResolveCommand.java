@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
 import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
@@ -55,7 +56,7 @@ final class ResolveCommand implements ShellCommand {
                     "--outcome must be the outcome that you found in the participant's data",
                     "Write committed or aborted");
         }
-        if (reason.isBlank() || reason.equals(Advice.REASON_PLACEHOLDER)) {
+        if (reason.isBlank() || reason.equals(Description.REASON_PLACEHOLDER)) {
             throw new ClientFailure("--reason is blank", "Describe what you found: it is kept for later reference");
         }
         TransactionId transaction = TransactionLookup.parseId(id);

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -93,7 +94,7 @@ class ShellTest {
     @Test
     void rejectsThePlaceholderOfACopiedCommandAsReason() {
         CommandResult refused =
-                run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Advice.REASON_PLACEHOLDER);
+                run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Description.REASON_PLACEHOLDER);
 
         assertThat(refused.err()).contains("--reason is blank");
     }
