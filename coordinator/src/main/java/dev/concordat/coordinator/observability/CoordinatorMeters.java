@@ -3,6 +3,7 @@ package dev.concordat.coordinator.observability;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.observability.CoordinatorMetric.Tag;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.transaction.Aborted;
@@ -176,11 +177,8 @@ final class CoordinatorMeters implements AppliedListener {
     }
 
     private Counter counter(Decision decision, String reason) {
-        return Counter.builder(CoordinatorMetric.COMPLETED.getName())
-                .description(CoordinatorMetric.COMPLETED.description())
-                .tag(CoordinatorMetric.Tag.DECISION.asString(), decision.wireName())
-                .tag(CoordinatorMetric.Tag.REASON.asString(), reason)
-                .register(registry);
+        return CoordinatorMetric.COMPLETED.counter(
+                registry, Tag.DECISION.asString(), decision.wireName(), Tag.REASON.asString(), reason);
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.concordat.coordinator.observability;
 
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
+import dev.concordat.protocol.internal.EnumNames;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ record NodeCondition(Kind kind, String detail) {
         SICK;
 
         String wireName() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return EnumNames.wireForm(this);
         }
     }
 

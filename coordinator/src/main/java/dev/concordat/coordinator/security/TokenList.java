@@ -2,7 +2,6 @@ package dev.concordat.coordinator.security;
 
 import dev.concordat.protocol.internal.Sha256;
 import dev.concordat.protocol.internal.UserInput;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -31,15 +30,8 @@ final class TokenList implements TokenAuthenticator {
         this.entries = List.copyOf(entries);
     }
 
-    private static final class Entry {
-
-        private final byte[] digest;
-        private final Caller caller;
-
-        Entry(byte[] digest, Caller caller) {
-            this.digest = digest;
-            this.caller = caller;
-        }
+    @SuppressWarnings("ArrayRecordComponent") // Entries are compared only through matches.
+    private record Entry(byte[] digest, Caller caller) {
 
         boolean matches(byte[] presented) {
             return MessageDigest.isEqual(digest, presented);
@@ -87,7 +79,7 @@ final class TokenList implements TokenAuthenticator {
                 words[2].length() >= MIN_TOKEN_LENGTH,
                 location + " has a token of less than " + MIN_TOKEN_LENGTH + " characters");
         check(TOKEN.matcher(words[2]).matches(), location + " has a token with characters beyond ASCII");
-        byte[] digest = digest(words[2].getBytes(StandardCharsets.UTF_8));
+        byte[] digest = Sha256.of(words[2]);
         check(
                 entries.stream().noneMatch(entry -> entry.matches(digest)),
                 location + " has a token that is already listed");
@@ -113,18 +105,14 @@ final class TokenList implements TokenAuthenticator {
     /** Always compares all entries, so that the timing reveals nothing about any token. */
     @Override
     public @Nullable Caller authenticate(String token) {
-        byte[] presented = digest(token.getBytes(StandardCharsets.UTF_8));
+        byte[] presented = Sha256.of(token);
         Caller found = null;
         for (Entry entry : entries) {
             if (entry.matches(presented)) {
-                found = entry.caller;
+                found = entry.caller();
             }
         }
         return found;
-    }
-
-    static byte[] digest(byte[] text) {
-        return Sha256.newDigest().digest(text);
     }
 
     @Override

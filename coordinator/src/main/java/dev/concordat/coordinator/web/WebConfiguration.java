@@ -14,7 +14,6 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.converter.HttpMessageConverters;
-import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 import org.springframework.web.filter.RequestContextFilter;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
@@ -42,17 +41,7 @@ class WebConfiguration implements WebMvcConfigurer {
     /** Returns a validator that supports nothing, because {@code CoordinatorApplication} excludes Bean Validation. */
     @Override
     public Validator getValidator() {
-        return new Validator() {
-            @Override
-            public boolean supports(Class<?> type) {
-                return false;
-            }
-
-            @Override
-            public void validate(Object target, Errors errors) {
-                throw new UnsupportedOperationException();
-            }
-        };
+        return Validator.forType(Void.class, (target, errors) -> {});
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,8 +13,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -33,7 +34,7 @@ final class TrainingRun implements AutoCloseable {
     private static final int OK = 200;
     private static final Pattern BRANCH = Pattern.compile("\\{\"transaction\":\"[0-9A-Z]+\",\"branch\":\"[^\"]+\"");
 
-    private final SecureRandom random = new SecureRandom();
+    private final TransactionIds ids = new TransactionIds(InstantSource.system());
     private final Path directory;
     private final URI url;
     private final ClusterClient node;
@@ -113,7 +114,7 @@ final class TrainingRun implements AutoCloseable {
                 "{\"branches\":[{\"branch\":\"1\",\"participant\":\"practice\",\"vote\":\"prepared\",\"callback\":\""
                         + address + "\"}]}";
         for (int i = 0; i < ROUNDS; i++) {
-            TransactionId transaction = newId();
+            TransactionId transaction = ids.next();
             node.post("v1/transactions/" + transaction + "/commit", "status", branches);
             node.post(
                     "v1/outcomes",
@@ -121,7 +122,7 @@ final class TrainingRun implements AutoCloseable {
                     "{\"inquiries\":[{\"transaction\":\"" + transaction + "\",\"branch\":\"1\"}]}");
         }
         // Last, because a new cluster accepts polling instances only after it has raised its feature level.
-        PollingWorkload polling = new PollingWorkload(node, this::newId);
+        PollingWorkload polling = new PollingWorkload(node, ids::next);
         for (int i = 0; i < ROUNDS; i++) {
             polling.runRound();
         }
@@ -129,12 +130,6 @@ final class TrainingRun implements AutoCloseable {
         node.get("v1/participants", "participants");
         node.get("v1/cluster", "node");
         node.probe(url, "actuator/prometheus");
-    }
-
-    private TransactionId newId() {
-        byte[] bits = new byte[TransactionId.RANDOM_BYTES];
-        random.nextBytes(bits);
-        return TransactionId.of(System.currentTimeMillis(), bits);
     }
 
     private void awaitReadiness() throws IOException, InterruptedException {

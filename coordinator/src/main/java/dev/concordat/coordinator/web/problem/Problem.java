@@ -67,13 +67,9 @@ public enum Problem {
         return URI.create(ProblemType.PAGE + slug);
     }
 
-    /** Whether the response has a {@code Retry-After} header. */
+    /** Whether the response has a {@code Retry-After} header, as every 429 and 503 has. */
     boolean hasRetryAfter() {
-        return this == UNAVAILABLE
-                || this == OVERLOADED
-                || this == CUT_UNAVAILABLE
-                || this == HISTORY_UNAVAILABLE
-                || this == RATE_LIMITED;
+        return status == 503 || status == 429;
     }
 
     /** Creates the exception that responds with this problem. */

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
-import java.util.Locale;
+import dev.concordat.protocol.internal.EnumNames;
 
 /** The audit rule behind a finding. The names are stable, because programs read them. */
 public enum Rule {
@@ -70,6 +70,6 @@ public enum Rule {
 
     /** Returns the name used in reports. */
     public String wireName() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumNames.wireForm(this);
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
-import java.util.Locale;
+import dev.concordat.protocol.internal.EnumNames;
 
 /** The severity of a finding, from harmless to worst. */
 public enum Severity {
@@ -15,6 +15,6 @@ public enum Severity {
 
     /** Returns the name used in reports. */
     public String wireName() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumNames.wireForm(this);
     }
 }
