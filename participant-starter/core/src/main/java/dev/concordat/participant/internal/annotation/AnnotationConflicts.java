@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotationSelectors;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
@@ -106,13 +107,14 @@ final class AnnotationConflicts {
         }
     }
 
-    /** Of several annotations on one element, as with meta-annotations, only the nearest applies. */
+    /** Only one of several annotations applies, as with meta-annotations or two interfaces. Overriding a supertype's is intended. */
     private static void rejectOverriddenAttributes(AnnotatedElement element) {
         MergedAnnotations all = MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
-        MergedAnnotation<GlobalTransactional> nearest = all.get(GlobalTransactional.class);
-        Map<String, Object> applied = nearest.asMap();
+        MergedAnnotation<GlobalTransactional> chosen =
+                all.get(GlobalTransactional.class, null, MergedAnnotationSelectors.firstDirectlyDeclared());
+        Map<String, Object> applied = chosen.asMap();
         List<String> ignored = all.stream(GlobalTransactional.class)
-                .filter(other -> other.getAggregateIndex() == nearest.getAggregateIndex())
+                .filter(other -> owner(other) == owner(chosen) || !owner(other).isAssignableFrom(owner(chosen)))
                 .flatMap(other -> other.filterDefaultValues().asMap().entrySet().stream())
                 .filter(attribute -> !Objects.deepEquals(attribute.getValue(), applied.get(attribute.getKey())))
                 .map(Map.Entry::getKey)
@@ -121,6 +123,11 @@ final class AnnotationConflicts {
             throw new IllegalStateException("A second @GlobalTransactional is ignored, with its " + ignored
                     + ". Put all attributes into one annotation");
         }
+    }
+
+    private static Class<?> owner(MergedAnnotation<?> annotation) {
+        Object source = Objects.requireNonNull(annotation.getSource());
+        return source instanceof Method method ? method.getDeclaringClass() : (Class<?>) source;
     }
 
     private void addFailureOf(String location, Runnable check) {

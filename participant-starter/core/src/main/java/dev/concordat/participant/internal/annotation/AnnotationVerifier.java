@@ -30,7 +30,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
 
     private final ConfigurableListableBeanFactory beans;
     private final StrictMode mode;
-    private final Map<Class<?>, Object> createdDuringStartup = new ConcurrentHashMap<>();
+    private final Map<String, Object> createdDuringStartup = new ConcurrentHashMap<>();
     private final Set<Class<?>> verified = ConcurrentHashMap.newKeySet();
     private volatile boolean started;
 
@@ -42,9 +42,9 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (started) {
-            verifyInstance(bean);
+            verifyInstance(name, bean);
         } else {
-            createdDuringStartup.putIfAbsent(AopProxyUtils.ultimateTargetClass(bean), bean);
+            createdDuringStartup.put(name, bean);
         }
         return bean;
     }
@@ -59,7 +59,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
         }
         conflicts.report(mode);
         started = true;
-        createdDuringStartup.values().forEach(this::verifyInstance);
+        createdDuringStartup.forEach(this::verifyInstance);
         createdDuringStartup.clear();
     }
 
@@ -84,7 +84,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
         }
     }
 
-    private void verifyInstance(Object bean) {
+    private void verifyInstance(String name, Object bean) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         // The interface of a generated bean is in its definition.
         if (verified.contains(type) || Proxy.isProxyClass(type) || !isCandidate(type)) {
@@ -94,6 +94,9 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
         AnnotationConflicts conflicts = new AnnotationConflicts();
         for (Method method : methodsOf(userClass)) {
             warnOrFail(() -> AnnotationPlacement.check(method, bean, false));
+            if (beans.containsBeanDefinition(name)) {
+                warnOrFail(() -> AnnotationPlacement.checkCallbacks(method, beans.getBeanDefinition(name)));
+            }
             conflicts.check(method, userClass, true);
         }
         conflicts.check(userClass);

@@ -23,7 +23,12 @@ public final class LazyResults {
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
-    private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
+    private static final Set<String> WRAPPERS = Set.of(
+            "org.springframework.http.ResponseEntity",
+            "org.springframework.http.HttpEntity",
+            "java.util.concurrent.CompletableFuture",
+            "java.util.concurrent.CompletionStage",
+            "java.util.concurrent.Future");
 
     private LazyResults() {}
 
@@ -41,9 +46,13 @@ public final class LazyResults {
 
     /** For the report at startup. Calls are not rejected, because the body may only send what has been committed. */
     static void rejectIfBodyIsLazy(Method method) {
-        Class<?> body = ResolvableType.forMethodReturnType(method).resolveGeneric();
-        if (method.getReturnType().getName().equals(RESPONSE_ENTITY) && body != null && isLazy(body)) {
-            throw new IllegalStateException(message(method, "responds with a " + body.getSimpleName()));
+        ResolvableType type = ResolvableType.forMethodReturnType(method);
+        while (WRAPPERS.contains(type.toClass().getName())) {
+            type = type.getGeneric();
+            if (isLazy(type.toClass())) {
+                throw new IllegalStateException(
+                        message(method, "responds with a " + type.toClass().getSimpleName()));
+            }
         }
     }
 

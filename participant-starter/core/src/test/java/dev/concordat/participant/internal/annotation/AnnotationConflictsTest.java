@@ -9,6 +9,7 @@ import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.guard.StrictMode;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,12 +68,45 @@ class AnnotationConflictsTest {
         void annotatedTwice(String id);
 
         @GlobalTransactional
-        ResponseEntity<StreamingResponseBody> download();
+        CompletableFuture<ResponseEntity<StreamingResponseBody>> download();
     }
 
     @Retention(RetentionPolicy.RUNTIME)
     @GlobalTransactional(idempotencyKey = "#p0")
     @interface Idempotent {}
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @GlobalTransactional
+    @interface Plain {}
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @Plain
+    @interface UseCase {}
+
+    @UseCase
+    @Idempotent
+    static class AnnotatedTwice {}
+
+    interface PlainOrders {
+        @GlobalTransactional
+        void place(String id);
+    }
+
+    interface KeyedOrders {
+        @Idempotent
+        void place(String id);
+    }
+
+    abstract static class TwoInterfaces implements PlainOrders, KeyedOrders {
+        @Override
+        public void place(String id) {}
+    }
+
+    abstract static class Overriding implements KeyedOrders {
+        @Override
+        @GlobalTransactional
+        public void place(String id) {}
+    }
 
     @GlobalTransactional(locks = "'a'", propagation = Propagation.NEVER)
     static class AnnotatedClass {}
@@ -159,6 +193,14 @@ class AnnotationConflictsTest {
         assertThatThrownBy(() -> start(AnnotatedClass.class, StrictMode.ON)).hasMessageContaining("AnnotatedClass");
         assertThatThrownBy(() -> start(ReactiveClass.class, StrictMode.ON))
                 .hasMessageContainingAll("returns a Flux", "customer is no property");
+    }
+
+    @Test
+    void reportsAnIgnoredAnnotationUnlessASubtypeOverridesIt() {
+        start(Overriding.class, StrictMode.ON);
+
+        assertThatThrownBy(() -> start(AnnotatedTwice.class, StrictMode.ON)).hasMessageContaining("[idempotencyKey]");
+        assertThatThrownBy(() -> start(TwoInterfaces.class, StrictMode.ON)).hasMessageContaining("[idempotencyKey]");
     }
 
     private static void start(Class<?> lazyBean, StrictMode mode) {

@@ -79,6 +79,12 @@ class AnnotationVerifierTest {
             };
         }
 
+        @Bean(initMethod = "run")
+        @Lazy
+        Object initialized() {
+            return new Parent() {};
+        }
+
         @Bean
         @Lazy
         Parent child() {
@@ -115,7 +121,12 @@ class AnnotationVerifierTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"lazy, has no effect", "product, has no effect", "prototype, saga = true is ignored"})
+    @CsvSource({
+        "lazy, has no effect",
+        "product, has no effect",
+        "initialized, without the proxy",
+        "prototype, saga = true is ignored"
+    })
     void reportsABeanWhenItIsCreated(String name, String problem, CapturedOutput output) {
         try (var lenient = start(HiddenClasses.class, StrictMode.OFF);
                 var strict = start(HiddenClasses.class, StrictMode.ON)) {
