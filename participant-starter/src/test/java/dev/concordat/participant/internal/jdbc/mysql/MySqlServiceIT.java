@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.fence.FlywayLocationPostProcessor;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.Letter;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -160,6 +163,23 @@ class MySqlServiceIT {
             assertThat(plain(database).queryForList("select kind from concordat_fence", String.class))
                     .containsExactly("work");
         }
+    }
+
+    @Test
+    void flywayBeanThatMigratesInItsInitMethodGetsTheDialectsScript() {
+        new ApplicationContextRunner()
+                .withBean(FlywayLocationPostProcessor.class)
+                .withBean(
+                        Flyway.class,
+                        () -> Flyway.configure()
+                                .dataSource(database.url(), database.user(), database.password())
+                                .locations("classpath:db/participant-flyway")
+                                .load(),
+                        definition -> definition.setInitMethodName("migrate"))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(plain(database).queryForList("select kind from concordat_fence"))
+                .isEmpty();
     }
 
     @Test

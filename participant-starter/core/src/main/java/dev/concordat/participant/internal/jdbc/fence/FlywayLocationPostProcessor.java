@@ -21,8 +21,9 @@ public final class FlywayLocationPostProcessor implements BeanPostProcessor {
 
     private static final Logger LOG = LoggerFactory.getLogger(FlywayLocationPostProcessor.class);
 
+    /** Before initialization, because an application's own bean may migrate in its {@code initMethod}. */
     @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
+    public Object postProcessBeforeInitialization(Object bean, String name) {
         if (!(bean instanceof Flyway flyway)) {
             return bean;
         }
