@@ -15,10 +15,10 @@
  *
  * <p>CI runs a fixed set that covers every possible pair of values ({@code PairwiseTest}), and {@code -Psoak} runs 200
  * random services. A failure prints its seed and the smallest failing service and plan that three minutes of shrinking
- * find. As a negative control, each of these seeds fails on 0.4; plan 4 of seed 20 loses an update:
+ * find. As a negative control, each of these seeds fails on 0.4. Seed 1 loses a plain insert, and plan 4 of seed 20 an update:
  *
  * <pre>
- * verification/services/on-release 0.4 -Dservices.seed=0 -Dservices.count=30 -Dservices.shrink=0 -Dservices.wait=20
+ * verification/services/on-release 0.4 -Dservices.seed=0 -Dservices.count=40 -Dservices.shrink=0 -Dservices.wait=20
  * </pre>
  *
  * <p>The services share one JVM, and use the test kit's coordinator and a fake JMS broker. A kill ends no process: it
