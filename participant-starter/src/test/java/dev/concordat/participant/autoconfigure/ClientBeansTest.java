@@ -9,6 +9,7 @@ import static org.mockito.Mockito.when;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchesHeader;
@@ -108,6 +109,7 @@ class ClientBeansTest {
                     .mutate()
                     .requestInterceptors(chain -> assertThat(chain).hasSize(1));
             var unusedToo = context.getBean(WebClient.class).mutate().filters(chain -> assertThat(chain)
+                    .filteredOn(BranchPropagationFilter.class::isInstance)
                     .hasSize(1));
         });
     }

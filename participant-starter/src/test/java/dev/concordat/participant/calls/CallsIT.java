@@ -125,18 +125,17 @@ class CallsIT {
         }
 
         @Test
-        void isRefusedIfAnInnerInterceptorRepeatsItsWrite() throws Exception {
+        void isRefusedIfAnotherRequestHasPreparedItsBranch() throws Exception {
             RestClient repeating = travel.bean(RestClient.Builder.class)
                     .requestInterceptor((request, body, execution) -> {
-                        execution.execute(request, body).close();
                         // Another row, so that only the fence rows conflict.
-                        HttpRequestWrapper repeat = new HttpRequestWrapper(request) {
-                            @Override
-                            public URI getURI() {
-                                return request.getURI().resolve("suite");
-                            }
-                        };
-                        return execution.execute(repeat, body);
+                        RestClient.create()
+                                .post()
+                                .uri(hotel.url("/write/suite"))
+                                .headers(headers -> headers.addAll(request.getHeaders()))
+                                .retrieve()
+                                .toBodilessEntity();
+                        return execution.execute(request, body);
                     })
                     .build();
 
@@ -151,6 +150,28 @@ class CallsIT {
             });
 
             assertThat(committed()).doesNotContain("\"branch\":\"2\"");
+        }
+
+        @Test
+        void keepsTheEarlierWriteOfAnInterceptorOnTheInjectedBuilder() throws Exception {
+            RestClient following = travel.bean(RestClient.Builder.class)
+                    .requestInterceptor((request, body, execution) -> {
+                        execution.execute(request, body).close();
+                        HttpRequestWrapper next = new HttpRequestWrapper(request) {
+                            @Override
+                            public URI getURI() {
+                                return request.getURI().resolve("suite");
+                            }
+                        };
+                        return execution.execute(next, body);
+                    })
+                    .build();
+
+            journeys.run(() ->
+                    following.post().uri(hotel.url("/write/room")).retrieve().toBodilessEntity());
+
+            assertThat(committed()).contains("\"branch\":\"1\"", "\"branch\":\"2\"");
+            assertThat(hotel.prepared()).hasSize(2);
         }
 
         @Test

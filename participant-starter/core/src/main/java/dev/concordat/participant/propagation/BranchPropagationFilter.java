@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ThreadBinding;
+import dev.concordat.participant.internal.http.InnermostFilter;
 import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.internal.http.NonRedirectingConnector;
 import dev.concordat.participant.internal.http.PortableHeaders;
@@ -50,9 +51,13 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     /** Adds the filter above the load balancer, or else innermost, unless the builder has it already. */
     public void customize(WebClient.Builder builder) {
-        if (isInstalled(builder)) {
-            return;
+        if (!has(builder, BranchPropagationFilter.class)) {
+            install(builder);
         }
+        builder.filters(InnermostFilter::addTo);
+    }
+
+    private void install(WebClient.Builder builder) {
         builder.defaultRequest(
                         request -> BranchScope.current().ifPresent(scope -> request.attribute(ASSEMBLED_IN, scope)))
                 .filters(chain -> {
@@ -78,25 +83,35 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     /** Returns a client that has the filter: the given one if it has it already. */
     public WebClient instrument(WebClient client) {
         WebClient.Builder builder = client.mutate();
-        if (isInstalled(builder)) {
+        if (has(builder, BranchPropagationFilter.class) && has(builder, InnermostFilter.class)) {
             return client;
         }
         customize(builder);
         return builder.build();
     }
 
-    private static boolean isInstalled(WebClient.Builder builder) {
+    private static boolean has(WebClient.Builder builder, Class<?> filter) {
         List<ExchangeFilterFunction> chain = new ArrayList<>();
         builder.filters(chain::addAll);
-        return chain.stream().anyMatch(BranchPropagationFilter.class::isInstance);
+        return chain.stream().anyMatch(filter::isInstance);
     }
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         return Mono.deferContextual(context -> {
+            boolean inAnotherCall = context.hasKey(InnermostFilter.class);
+            if (inAnotherCall && request.headers().getFirst(TransactionHeader.NAME) != null) {
+                // The application has added this filter again.
+                return next.exchange(request);
+            }
             ApplicationCall whole =
                     request.attribute(CALL).orElse(null) instanceof ApplicationCall outer ? outer : newCall(context);
-            return WatchedClientResponse.of(exchange(scope(request, context), whole, request, next, 0), whole);
+            Mono<ClientResponse> response =
+                    WatchedClientResponse.of(exchange(scope(request, context), whole, request, next, 0), whole);
+            // A call that a filter makes through another client is none of its own client's requests.
+            return inAnotherCall
+                    ? response.contextWrite(inherited -> inherited.delete(InnermostFilter.class))
+                    : response;
         });
     }
 
@@ -139,24 +154,20 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
             return next.exchange(request);
         }
         OutgoingCall call = opened.get();
-        whole.add(call);
-        ClientRequest sent = ClientRequest.from(request)
-                .headers(headers -> {
-                    PortableHeaders.removeIf(headers, OutgoingCall::isRequestHeader);
-                    headers.set(call.headerName(), call.header());
-                    OutgoingCall.cacheHeaders(call.scope(), request.method().name())
-                            .forEach(headers::set);
-                })
-                .build();
+        String header = call.header();
+        InnerRequests inner = new InnerRequests(calls, call, request.url(), header);
+        ExchangeFilterFunction innermost = (sent, end) -> exchangeInner(inner, whole, sent, end);
         NonRedirectingConnector.CallMarker redirectState = new NonRedirectingConnector.CallMarker();
-        return next.exchange(sent)
+        return send(call, header, whole, request, next)
                 .contextWrite(context -> call.isEnlisted()
                         ? context.put(NonRedirectingConnector.CallMarker.class, redirectState)
+                                .put(InnermostFilter.class, innermost)
                         : context)
-                .flatMap(response -> recordResponse(call, response))
-                .doOnNext(response -> whole.checkRepeat(call, request.method().name(), request.url(), request::body))
-                .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
-                .doOnCancel(() -> call.onNoResponse("the call was canceled"))
+                .doOnNext(response -> {
+                    if (!inner.isUsed()) {
+                        whole.checkRepeat(call, request.method().name(), request.url(), request::body);
+                    }
+                })
                 .flatMap(response -> {
                     Optional<Redirect> redirect = redirectState.isRedirectLeftToFilter() && hops < Redirect.MAX_HOPS
                             ? redirect(request, response)
@@ -167,6 +178,39 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                                     .then(Mono.defer(() ->
                                             exchange(scope, whole, follow(request, redirect.get()), next, hops + 1)));
                 });
+    }
+
+    private Mono<ClientResponse> exchangeInner(
+            InnerRequests inner, ApplicationCall whole, ClientRequest request, ExchangeFunction end) {
+        String method = request.method().name();
+        return inner.open(method, request.url(), request.headers().getFirst(TransactionHeader.NAME))
+                .map(call -> send(call, call.header(), whole, request, end)
+                        .doOnNext(response -> whole.checkRepeat(call, method, request.url(), request::body)))
+                .orElseGet(() -> end.exchange(
+                        calls.isExcluded(request.url())
+                                ? withoutHeaders(request).build()
+                                : request));
+    }
+
+    private static Mono<ClientResponse> send(
+            OutgoingCall call, String header, ApplicationCall whole, ClientRequest request, ExchangeFunction next) {
+        whole.add(call);
+        ClientRequest sent = withoutHeaders(request)
+                .headers(headers -> {
+                    headers.set(call.headerName(), header);
+                    OutgoingCall.cacheHeaders(call.scope(), request.method().name())
+                            .forEach(headers::set);
+                })
+                .build();
+        return next.exchange(sent)
+                .flatMap(response -> recordResponse(call, response))
+                .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
+                .doOnCancel(() -> call.onNoResponse("the call was canceled"));
+    }
+
+    private static ClientRequest.Builder withoutHeaders(ClientRequest request) {
+        return ClientRequest.from(request)
+                .headers(headers -> PortableHeaders.removeIf(headers, OutgoingCall::isRequestHeader));
     }
 
     private static Mono<ClientResponse> recordResponse(OutgoingCall call, ClientResponse response) {
@@ -188,11 +232,10 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     }
 
     private static ClientRequest follow(ClientRequest previous, Redirect redirect) {
-        ClientRequest.Builder next = ClientRequest.from(previous)
+        ClientRequest.Builder next = withoutHeaders(previous)
                 .url(redirect.uri())
                 .method(HttpMethod.valueOf(redirect.method()))
-                .headers(headers -> PortableHeaders.removeIf(
-                        headers, name -> !redirect.forwardsHeader(name) || OutgoingCall.isRequestHeader(name)));
+                .headers(headers -> PortableHeaders.removeIf(headers, name -> !redirect.forwardsHeader(name)));
         return (redirect.keepsBody() ? next : next.body(BodyInserters.empty())).build();
     }
 }

@@ -64,27 +64,25 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
         HttpRequest hop = request;
         byte[] content = body;
         for (int hops = 0; ; hops++) {
+            URI address = address(request, hop);
             Optional<OutgoingCall> opened = calls.open(
                     BranchScope.current().orElse(null),
                     hop.getMethod().name(),
-                    address(request, hop),
+                    address,
                     hop.getHeaders().getFirst(TransactionHeader.NAME));
             if (hops > 0) {
-                InterceptorChain.rewindToAfter(this, execution);
+                InterceptorChain.rewindTo(this, 1, execution);
             }
             if (opened.isEmpty()) {
                 return execution.execute(hop, content);
             }
-            whole.add(opened.get());
             ClientHttpResponse response;
             try {
-                response = exchange(opened.get(), hop, content, execution);
+                response = exchangeThroughInterceptors(opened.get(), whole, address, hop, content, execution);
             } finally {
                 // An outer interceptor may retry.
-                InterceptorChain.rewindTo(this, execution);
+                InterceptorChain.rewindTo(this, 0, execution);
             }
-            ByteBuffer sent = ByteBuffer.wrap(content);
-            whole.checkRepeat(opened.get(), hop.getMethod().name(), hop.getURI(), () -> sent);
             Optional<Redirect> redirect = hops < Redirect.MAX_HOPS ? redirect(hop, response) : Optional.empty();
             if (redirect.isEmpty()) {
                 return response;
@@ -106,11 +104,54 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
                 : address;
     }
 
+    private ClientHttpResponse exchangeThroughInterceptors(
+            OutgoingCall call,
+            ApplicationCall whole,
+            URI address,
+            HttpRequest request,
+            byte[] body,
+            ClientHttpRequestExecution execution)
+            throws IOException {
+        InterceptorChain chain = call.isEnlisted()
+                ? InterceptorChain.below(this, request, execution).orElse(null)
+                : null;
+        if (chain == null) {
+            return exchangeOnce(call, whole, request, body, execution);
+        }
+        String header = call.header();
+        InnerRequests inner = new InnerRequests(calls, call, address, header);
+        whole.add(call);
+        return exchange(call, header, request, body, chain.endingWith((sent, content, end) -> {
+            Optional<OutgoingCall> opened = inner.open(
+                    sent.getMethod().name(), sent.getURI(), sent.getHeaders().getFirst(TransactionHeader.NAME));
+            if (opened.isPresent()) {
+                return exchangeOnce(opened.get(), whole, sent, content, end);
+            }
+            if (calls.isExcluded(sent.getURI())) {
+                PortableHeaders.removeIf(sent.getHeaders(), OutgoingCall::isRequestHeader);
+            }
+            return end.execute(sent, content);
+        }));
+    }
+
+    private static ClientHttpResponse exchangeOnce(
+            OutgoingCall call,
+            ApplicationCall whole,
+            HttpRequest request,
+            byte[] body,
+            ClientHttpRequestExecution execution)
+            throws IOException {
+        whole.add(call);
+        ClientHttpResponse response = exchange(call, call.header(), request, body, execution);
+        whole.checkRepeat(call, request.getMethod().name(), request.getURI(), () -> ByteBuffer.wrap(body));
+        return response;
+    }
+
     private static ClientHttpResponse exchange(
-            OutgoingCall call, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            OutgoingCall call, String header, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
         PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
-        request.getHeaders().set(call.headerName(), call.header());
+        request.getHeaders().set(call.headerName(), header);
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         ClientHttpResponse response;
         try {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * One HTTP exchange during a global transaction. A client adapter replaces all {@link #REQUEST_HEADERS} with the header
  * of the call, sends the request, and then calls {@link #onResponse} or {@link #onNoResponse}.
  */
-sealed interface OutgoingCall extends CallAttempt permits EnlistedCall, ReadOnlyCall, SnapshotCall {
+sealed interface OutgoingCall extends CallAttempt
+        permits EnlistedCall, InnerRequests.Attempt, ReadOnlyCall, SnapshotCall {
 
     /** The headers that a call may set. Values that were copied from another request must not be sent. */
     List<String> REQUEST_HEADERS = List.of(TransactionHeader.NAME, ReadOnlyHeader.NAME);

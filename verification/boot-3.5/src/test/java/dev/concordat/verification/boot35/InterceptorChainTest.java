@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.client.ClientHttpRequest;
@@ -54,15 +56,16 @@ class InterceptorChainTest {
         binding.close();
     }
 
-    @Test
-    void eachAttemptOfAnOuterInterceptorHasItsOwnBranch() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eachRequestOfAnInterceptorHasItsOwnBranch(boolean outer) {
         ClientHttpRequestInterceptor twice = (request, body, execution) -> {
             execution.execute(request, body).close();
             return execution.execute(
                     new MockClientHttpRequest(HttpMethod.POST, URI.create("http://hotel/suites")), body);
         };
 
-        post("/rooms", twice, propagation);
+        post("/rooms", outer ? twice : propagation, outer ? propagation : twice);
 
         assertThat(committedBranches()).containsExactly("1", "2");
     }

@@ -7,10 +7,7 @@ import org.springframework.boot.web.client.RestTemplateCustomizer;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/**
- * Adds the interceptor as the innermost one to all clients from Boot's builders, including HTTP interface groups. An
- * outer interceptor that retries a call therefore gets a separate branch for each attempt.
- */
+/** Adds the interceptor to all clients from Boot's builders, including HTTP interface groups. */
 public final class PropagatingRestClientCustomizer implements RestClientCustomizer, RestTemplateCustomizer {
 
     private final BranchPropagationInterceptor interceptor;

@@ -75,6 +75,9 @@ public final class WatchedWebClient implements InvocationHandler {
         if (arguments != null && method.getName().equals("equals")) {
             return proxy == arguments[0];
         }
+        if (target instanceof WebClient.Builder builder && method.getName().equals("build")) {
+            builder.filters(InnermostFilter::addTo);
+        }
         Object result =
                 AopUtils.invokeJoinpointUsingReflection(target, method, arguments == null ? new Object[0] : arguments);
         if (result == null) {

@@ -21,6 +21,7 @@ public enum LibraryMember {
             "org.springframework.http.client.reactive.ReactorClientHttpConnector",
             "org.springframework.http.client.reactive.HttpComponentsClientHttpConnector"),
     SPRING_INTERCEPTORS("interceptors", "org.springframework.http.client.InterceptingClientHttpRequest"),
+    SPRING_EXECUTE("executeInternal/2", "org.springframework.http.client.InterceptingClientHttpRequest"),
     SPRING6_REQUEST(
             "this$0", "org.springframework.http.client.InterceptingClientHttpRequest$InterceptingRequestExecution"),
     SPRING6_ITERATOR(
