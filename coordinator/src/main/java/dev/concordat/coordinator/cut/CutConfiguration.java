@@ -55,14 +55,14 @@ class CutConfiguration {
     }
 
     @Bean
-    TypedRelay<CutCall, CutCall.Response> cutRelay(CutRunner runner, SharedRelay shared) {
+    TypedRelay<CutCall, CutCall.Response> cutRelay(CutRunner runner, SharedRelay shared, AppliedFeed feed) {
         JsonMapper json = JsonMapper.builder()
                 .changeDefaultPropertyInclusion(always -> JsonInclude.Value.ALL_NON_NULL)
                 .build();
         return new TypedRelay<>(
                 shared.of(SharedRelay.Topic.CUTS),
                 new TypedRelay.Format<>(json, CutCall.class, CutCall.Response.class, TIMEOUT.plus(MARGIN)),
-                runner::isLeader,
+                feed::isLeader,
                 call -> runner.submit(call).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     }
 

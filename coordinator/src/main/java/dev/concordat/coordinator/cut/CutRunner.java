@@ -37,7 +37,6 @@ final class CutRunner implements AppliedListener, CutEnvironment {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
     private final Queue<Runnable> appliedEntries = new ConcurrentLinkedQueue<>();
-    private volatile boolean leader;
     private volatile boolean watching;
     private volatile int openCount;
     private long waitMillis = Long.MAX_VALUE;
@@ -99,10 +98,6 @@ final class CutRunner implements AppliedListener, CutEnvironment {
         scheduler.abandon(CutFailure.permanent("The leader failed unexpectedly: see its log, and try again."), now());
     }
 
-    boolean isLeader() {
-        return leader;
-    }
-
     int openCount() {
         return openCount;
     }
@@ -117,16 +112,6 @@ final class CutRunner implements AppliedListener, CutEnvironment {
             long index = feed.latestIndex();
             appliedEntries.add(() -> scheduler.onApplied(index, effects));
         }
-    }
-
-    @Override
-    public void onLeaderReady(CoordinatorState state) {
-        leader = true;
-    }
-
-    @Override
-    public void onNotLeader() {
-        leader = false;
     }
 
     @Override

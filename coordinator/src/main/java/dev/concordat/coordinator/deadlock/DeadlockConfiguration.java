@@ -33,11 +33,11 @@ class DeadlockConfiguration {
         DeadlockDetector detector = new DeadlockDetector(
                 log::applied,
                 log::apply,
+                feed::isLeader,
                 clock,
                 System::nanoTime,
                 UUID.randomUUID().toString(),
                 access.hasPrincipals());
-        feed.subscribe(detector);
         FunctionCounter.builder(CoordinatorMetric.DEADLOCKS.getName(), detector, DeadlockDetector::brokenCount)
                 .description(CoordinatorMetric.DEADLOCKS.description())
                 .register(meters);
@@ -45,11 +45,12 @@ class DeadlockConfiguration {
     }
 
     @Bean
-    TypedRelay<RelayedRequest, Findings> leaderDeadlocks(DeadlockDetector detector, SharedRelay shared) {
+    TypedRelay<RelayedRequest, Findings> leaderDeadlocks(
+            DeadlockDetector detector, SharedRelay shared, AppliedFeed feed) {
         return new TypedRelay<>(
                 shared.of(SharedRelay.Topic.DEADLOCKS),
                 new TypedRelay.Format<>(new JsonMapper(), RelayedRequest.class, Findings.class, Duration.ofSeconds(2)),
-                detector::isLeader,
+                feed::isLeader,
                 request -> request.report() == null ? detector.recent() : detector.report(request.report()));
     }
 

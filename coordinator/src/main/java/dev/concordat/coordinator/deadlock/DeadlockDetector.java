@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.deadlock;
 
 import dev.concordat.coordinator.log.FeatureLevels;
-import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Breaks deadlocks while this node is the leader. Its graph lives only in memory: instances repeat their reports, so a
  * new leader has it again within a fraction of a second. A wrong edge can cost an abort, never atomicity. Thread-safe.
  */
-final class DeadlockDetector implements AppliedListener {
+final class DeadlockDetector {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadlockDetector.class);
     private static final int MAX_RECENT = 100;
@@ -57,6 +57,7 @@ final class DeadlockDetector implements AppliedListener {
 
     private final Supplier<CoordinatorState> state;
     private final Function<Command, Reply> log;
+    private final BooleanSupplier isLeader;
     private final InstantSource clock;
     private final LongSupplier nanos;
     private final boolean hasPrincipals;
@@ -71,7 +72,6 @@ final class DeadlockDetector implements AppliedListener {
     private final Map<VictimKey, VictimNotice> victims = new LinkedHashMap<>();
     private final Deque<DeadlockView> recent = new ArrayDeque<>();
     private final AtomicLong brokenCount = new AtomicLong();
-    private volatile boolean isLeader;
 
     /** The result of the last search, and the earliest time of the next. Guarded by {@link #roundLock}. */
     private List<Victim> chosenVictims = List.of();
@@ -89,6 +89,7 @@ final class DeadlockDetector implements AppliedListener {
     DeadlockDetector(
             Supplier<CoordinatorState> state,
             Function<Command, Reply> log,
+            BooleanSupplier isLeader,
             InstantSource clock,
             LongSupplier nanos,
             String epoch,
@@ -96,14 +97,11 @@ final class DeadlockDetector implements AppliedListener {
         this.graph = new WaitGraph(epoch);
         this.state = state;
         this.log = log;
+        this.isLeader = isLeader;
         this.clock = clock;
         this.nanos = nanos;
         this.nextSearch = nanos.getAsLong();
         this.hasPrincipals = hasPrincipals;
-    }
-
-    boolean isLeader() {
-        return isLeader;
     }
 
     /** Adds a report, and returns the deadlocks whose victims have a wait in it. */
@@ -168,7 +166,7 @@ final class DeadlockDetector implements AppliedListener {
      *     first, and prepare a branch that the abort does not list; it is aborted with its own next report
      */
     private void detect(Predicate<Victim> notifiedImmediately) {
-        if (!isLeader || !roundLock.tryLock()) {
+        if (!isLeader.getAsBoolean() || !roundLock.tryLock()) {
             return;
         }
         try {
@@ -265,15 +263,5 @@ final class DeadlockDetector implements AppliedListener {
         } finally {
             lock.unlock();
         }
-    }
-
-    @Override
-    public void onLeaderReady(CoordinatorState applied) {
-        isLeader = true;
-    }
-
-    @Override
-    public void onNotLeader() {
-        isLeader = false;
     }
 }

@@ -5,7 +5,6 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards the log's events to all subscribed listeners. A late subscriber is notified immediately if this node is the
@@ -15,8 +14,13 @@ public final class AppliedFeed implements LogObserver {
 
     private final List<AppliedListener> listeners = new ArrayList<>();
     private CoordinatorState latest = CoordinatorState.empty();
-    private @Nullable Long leadingTerm;
     private long latestIndex;
+    private volatile boolean isLeader;
+
+    /** Whether this node is the leader and has applied all earlier entries. Never blocks. */
+    public boolean isLeader() {
+        return isLeader;
+    }
 
     /** Returns the log index of the entry that listeners are receiving, or have received last. */
     public synchronized long latestIndex() {
@@ -25,7 +29,7 @@ public final class AppliedFeed implements LogObserver {
 
     public synchronized void subscribe(AppliedListener listener) {
         listeners.add(listener);
-        if (leadingTerm != null) {
+        if (isLeader) {
             listener.onLeaderReady(latest);
         }
     }
@@ -39,13 +43,13 @@ public final class AppliedFeed implements LogObserver {
 
     @Override
     public synchronized void onLeaderReady(long term) {
-        leadingTerm = term;
+        isLeader = true;
         listeners.forEach(listener -> listener.onLeaderReady(latest));
     }
 
     @Override
     public synchronized void onNotLeader() {
-        leadingTerm = null;
+        isLeader = false;
         listeners.forEach(AppliedListener::onNotLeader);
     }
 }

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.runtime.AppliedFeed;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class CutRelayFormatTest {
         when(leader.send(eq("#cuts {\"@type\":\"open\",\"id\":\"g\"}".getBytes(StandardCharsets.UTF_8)), any()))
                 .thenReturn("{\"failure\":\"busy\",\"later\":1}".getBytes(StandardCharsets.UTF_8));
 
-        var follower = new CutConfiguration().cutRelay(mock(), new SharedRelay(leader));
+        var follower = new CutConfiguration().cutRelay(mock(), new SharedRelay(leader), new AppliedFeed());
 
         assertThat(follower.send(new CutCall.OpenGate("g", null))).contains(CutCall.Response.failed("busy"));
     }

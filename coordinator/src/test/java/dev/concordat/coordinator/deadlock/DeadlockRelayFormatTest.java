@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.runtime.AppliedFeed;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class DeadlockRelayFormatTest {
         when(leader.send(eq("#deadlocks {\"report\":null}".getBytes(StandardCharsets.UTF_8)), any()))
                 .thenReturn("{\"deadlocks\":[],\"receipt\":\"r\",\"later\":1}".getBytes(StandardCharsets.UTF_8));
 
-        var follower = new DeadlockConfiguration().leaderDeadlocks(mock(), new SharedRelay(leader));
+        var follower = new DeadlockConfiguration().leaderDeadlocks(mock(), new SharedRelay(leader), new AppliedFeed());
 
         assertThat(follower.send(new RelayedRequest(null))).contains(new DeadlockDetector.Findings(List.of(), "r"));
     }

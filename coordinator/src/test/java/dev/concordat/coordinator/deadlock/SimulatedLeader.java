@@ -60,15 +60,14 @@ final class SimulatedLeader {
     }
 
     private DeadlockDetector newDetector() {
-        DeadlockDetector next = new DeadlockDetector(
+        return new DeadlockDetector(
                 this::visible,
                 this::write,
+                () -> true,
                 () -> Instant.ofEpochMilli(START + now.getAsLong()),
                 () -> TimeUnit.MILLISECONDS.toNanos(now.getAsLong()),
                 "term" + ++term,
                 false);
-        next.onLeaderReady(home);
-        return next;
     }
 
     private CoordinatorState visible() {
