@@ -49,8 +49,7 @@ final class CommitPlan {
         PROPOSING,
         /** Proposing the caller's original branch list. No further proposal follows. */
         PROPOSING_LAST,
-        ABORTING,
-        ABORTING_LAST
+        ABORTING
     }
 
     private final CommitSpec commitSpec;
@@ -93,8 +92,7 @@ final class CommitPlan {
     Step onApplied(Reply reply) {
         return switch (stage) {
             case PROPOSING, PROPOSING_LAST -> onProposalReply(reply);
-            case ABORTING -> isConflict(reply) ? abortWithOriginalBranches() : onAbortReply(reply);
-            case ABORTING_LAST -> onAbortReply(reply);
+            case ABORTING -> onAbortReply(reply);
         };
     }
 
@@ -106,7 +104,7 @@ final class CommitPlan {
      */
     Step onInsufficientSpace(InsufficientSpaceException refusal) {
         boolean dryRunDone = spaceRefusal != null || !hasAllVotes(proposal);
-        if (dryRunDone || stage == Stage.ABORTING || stage == Stage.ABORTING_LAST) {
+        if (dryRunDone || stage == Stage.ABORTING) {
             throw refusal;
         }
         spaceRefusal = refusal;
@@ -200,17 +198,13 @@ final class CommitPlan {
                 : failure.reason();
     }
 
-    /** Aborts with the caller's original list, because the round's votes conflict with a concurrent enlistment. */
-    private Step abortWithOriginalBranches() {
+    private Step onAbortReply(Reply reply) {
         RoundResult.Failed failure = failedRound;
-        if (failure == null) {
-            throw new IllegalStateException("an abort follows a round that failed");
+        if (failure != null && isConflict(reply)) {
+            // The round's votes conflict with a concurrent enlistment. Abort once more, with the caller's list.
+            failedRound = null;
+            return new Step.Apply(abortCommand(failure, commitSpec.branches()));
         }
-        stage = Stage.ABORTING_LAST;
-        return new Step.Apply(abortCommand(failure, commitSpec.branches()));
-    }
-
-    private static Step onAbortReply(Reply reply) {
         return new Step.Respond(
                 reply instanceof Reply.Rejected rejected
                                 && rejected.rejection() instanceof Rejection.AlreadyCommitted committed
