@@ -5,81 +5,70 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a commit request to its decision by executing the steps of its {@link CommitPlan} on the calling thread. */
-final class CommitFlow {
+final class CommitFlow implements PendingCall<Reply> {
 
     private final LogAccess log;
     private final VotingRound voting;
     private final InstantSource clock;
+    private final CommitSpec commitSpec;
+    private final CommitPlan plan;
+    private CommitPlan.Step nextStep;
+    /** The pending entry of the next step, until its reply is consumed. */
+    private @Nullable PendingCall<Reply> pendingEntry;
 
-    CommitFlow(LogAccess log, VotingRound voting, InstantSource clock) {
+    /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
+    CommitFlow(LogAccess log, VotingRound voting, InstantSource clock, CommitSpec commitSpec) {
         this.log = log;
         this.voting = voting;
         this.clock = clock;
+        this.commitSpec = commitSpec;
+        this.plan = new CommitPlan(commitSpec, System.nanoTime());
+        this.nextStep = plan.start();
+        this.pendingEntry = nextStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null;
     }
 
-    /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
-    PendingCall<Reply> begin(CommitSpec commitSpec) {
-        return new PendingDecision(commitSpec);
+    @Override
+    public @Nullable Reply awaitFirstEntry() {
+        Reply reply = pendingEntry == null ? null : pendingEntry.awaitFirstEntry();
+        if (reply == null) {
+            return null;
+        }
+        pendingEntry = null;
+        nextStep = plan.onApplied(reply);
+        return nextStep instanceof CommitPlan.Step.Respond respond ? respond.reply() : null;
     }
 
-    private final class PendingDecision implements PendingCall<Reply> {
-
-        private final CommitSpec commitSpec;
-        private final CommitPlan plan;
-        private CommitPlan.Step nextStep;
-        /** The pending entry of the next step, until its reply is consumed. */
-        private @Nullable PendingCall<Reply> pendingEntry;
-
-        private PendingDecision(CommitSpec commitSpec) {
-            this.commitSpec = commitSpec;
-            this.plan = new CommitPlan(commitSpec, System.nanoTime());
-            this.nextStep = plan.start();
-            this.pendingEntry = nextStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null;
-        }
-
-        @Override
-        public @Nullable Reply awaitFirstEntry() {
-            Reply reply = pendingEntry == null ? null : pendingEntry.awaitFirstEntry();
-            if (reply == null) {
-                return null;
-            }
-            pendingEntry = null;
-            nextStep = plan.onApplied(reply);
-            return nextStep instanceof CommitPlan.Step.Respond respond ? respond.reply() : null;
-        }
-
-        @Override
-        public Reply await() {
-            while (true) {
-                switch (nextStep) {
-                    case CommitPlan.Step.Respond respond -> {
-                        return respond.reply();
-                    }
-                    case CommitPlan.Step.Apply apply -> nextStep = executeApply(apply);
-                    case CommitPlan.Step.Read read -> nextStep = plan.onRead(log.read(), clock.millis());
-                    case CommitPlan.Step.RequestVotes request -> nextStep = plan.onVotes(runVotingRound(request));
+    @Override
+    public Reply await() {
+        while (true) {
+            switch (nextStep) {
+                case CommitPlan.Step.Respond respond -> {
+                    return respond.reply();
                 }
+                case CommitPlan.Step.Apply apply -> nextStep = executeApply(apply);
+                case CommitPlan.Step.Read read -> nextStep = plan.onRead(log.read(), clock.millis());
+                case CommitPlan.Step.RequestVotes request -> nextStep = plan.onVotes(runVotingRound(request));
             }
         }
+    }
 
-        private CommitPlan.Step executeApply(CommitPlan.Step.Apply apply) {
-            PendingCall<Reply> pending = pendingEntry == null ? log.begin(apply.command()) : pendingEntry;
-            pendingEntry = null;
-            Reply reply;
-            try {
-                reply = pending.await();
-            } catch (InsufficientSpaceException noSpace) {
-                return plan.onInsufficientSpace(noSpace);
-            }
-            return plan.onApplied(reply);
+    private CommitPlan.Step executeApply(CommitPlan.Step.Apply apply) {
+        PendingCall<Reply> pending = pendingEntry == null ? log.begin(apply.command()) : pendingEntry;
+        pendingEntry = null;
+        Reply reply;
+        try {
+            reply = pending.await();
+        } catch (InsufficientSpaceException noSpace) {
+            return plan.onInsufficientSpace(noSpace);
         }
+        return plan.onApplied(reply);
+    }
 
-        private RoundResult runVotingRound(CommitPlan.Step.RequestVotes request) {
-            return voting.requestVotes(
-                    commitSpec.id(),
-                    request.branches(),
-                    plan.votingTimeout(log.applied(), clock.millis(), System.nanoTime()),
-                    commitSpec.trace());
-        }
+    private RoundResult runVotingRound(CommitPlan.Step.RequestVotes request) {
+        return voting.requestVotes(
+                commitSpec.id(),
+                request.branches(),
+                plan.votingTimeout(log.applied(), clock.millis(), System.nanoTime()),
+                commitSpec.trace());
     }
 }

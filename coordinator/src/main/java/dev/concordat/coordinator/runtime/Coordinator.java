@@ -36,7 +36,7 @@ public final class Coordinator {
     private static final String DEADLOCK_PREFIX = AbortReason.DEADLOCK.wireName() + ": ";
 
     private final LogAccess log;
-    private final CommitFlow commitFlow;
+    private final VotingRound voting;
     private final InquiryFlow inquiryFlow;
     private final CompletionWatch completions;
     private final TransactionIds ids;
@@ -57,12 +57,9 @@ public final class Coordinator {
             InstantSource clock,
             TransactionAdmission transactionAdmission) {
         this.log = log;
-        this.commitFlow = new CommitFlow(
-                log,
-                (id, branches, timeout, trace) -> transactionAdmission
-                        .limiter()
-                        .runWithoutPermits(() -> voting.requestVotes(id, branches, timeout, trace)),
-                clock);
+        this.voting = (id, branches, timeout, trace) -> transactionAdmission
+                .limiter()
+                .runWithoutPermits(() -> voting.requestVotes(id, branches, timeout, trace));
         this.inquiryFlow = new InquiryFlow(log, proposer, clock);
         this.completions = completions;
         this.ids = new TransactionIds(clock);
@@ -147,14 +144,13 @@ public final class Coordinator {
         return new CommitCall(
                 commitSpec,
                 requester,
-                ownerWritable
-                        ? commitFlow.begin(stampedSpec(commitSpec, requester.principal(), null, requester))
-                        : null);
+                ownerWritable ? startFlow(commitSpec, requester.principal(), null, requester) : null);
     }
 
-    private CommitSpec stampedSpec(
+    private CommitFlow startFlow(
             CommitSpec commitSpec, @Nullable String owner, @Nullable String operator, Requester requester) {
-        return commitSpec.withCaller(owner, operator, traceIfSupported(requester.trace()));
+        return new CommitFlow(
+                log, voting, clock, commitSpec.withCaller(owner, operator, traceIfSupported(requester.trace())));
     }
 
     private final class CommitCall implements PendingCall<Reply> {
@@ -180,9 +176,8 @@ public final class Coordinator {
 
         @Override
         public Reply await() {
-            OwnerStamping.StampedCall blockingCommit = (owner, operator) -> commitFlow
-                    .begin(stampedSpec(commitSpec, owner, operator, requester))
-                    .await();
+            OwnerStamping.StampedCall blockingCommit = (owner, operator) ->
+                    startFlow(commitSpec, owner, operator, requester).await();
             return awaitCompletion(
                     commitSpec,
                     callAsOwner == null
