@@ -30,20 +30,17 @@ final class ClusterController {
 
     private final ClusterName clusterName;
     private final ReplicatedLog log;
-    private final NodeUrls urls;
     private final MembershipService membershipService;
     private final OperatorActionLog actionLog;
 
     ClusterController(
             ClusterName clusterName,
             ReplicatedLog log,
-            NodeUrls urls,
             MembershipService membershipService,
             OperatorActionLog actionLog) {
         this.clusterName = clusterName;
         this.actionLog = actionLog;
         this.log = log;
-        this.urls = urls;
         this.membershipService = membershipService;
     }
 
@@ -52,8 +49,7 @@ final class ClusterController {
     @Operation(operationId = "cluster", summary = "Show the cluster as this node sees it")
     @ApiResponse(responseCode = "200", description = "nodes, roles and positions in the log")
     ClusterView cluster() {
-        return ClusterView.of(
-                clusterName.cluster(), log.status(), urls, log.applied().table().lostUntil());
+        return ClusterView.of(clusterName.cluster(), log.status(), log.applied());
     }
 
     /**

@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.cluster;
 
 import dev.concordat.coordinator.log.LogStatus;
+import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.Instant;
 import java.util.List;
@@ -43,24 +45,30 @@ record ClusterView(
     /** Positions in this node's log, -1 where there is none. */
     record LogView(long lastIndex, long commitIndex, long appliedIndex, long snapshotIndex) {}
 
-    static ClusterView of(String cluster, LogStatus status, NodeUrls urls, LogTime lostUntil) {
+    static ClusterView of(String cluster, LogStatus status, CoordinatorState state) {
+        LogTime lostUntil = state.table().lostUntil();
         LogStatus.Indices indices = status.indices();
         return new ClusterView(
                 status.node(),
                 status.leader(),
                 status.term(),
                 status.members().stream()
-                        .map(member -> new MemberView(
-                                member.node(),
-                                role(member, status.leader()),
-                                urls.of(member.node()),
-                                member.matchIndex(),
-                                member.lastContactAt(),
-                                urls.buildOf(member.node())))
+                        .map(member ->
+                                view(member, status.leader(), state.nodes().find(member.node())))
                         .toList(),
                 new LogView(indices.last(), indices.commit(), indices.applied(), indices.snapshot()),
                 lostUntil.equals(LogTime.ZERO) ? null : lostUntil.instant(),
                 cluster);
+    }
+
+    private static MemberView view(LogStatus.Member member, @Nullable String leader, @Nullable ClusterNode announced) {
+        return new MemberView(
+                member.node(),
+                role(member, leader),
+                announced == null ? null : announced.url(),
+                member.matchIndex(),
+                member.lastContactAt(),
+                announced == null || announced.build().isEmpty() ? null : announced.build());
     }
 
     private static String role(LogStatus.Member member, @Nullable String leader) {

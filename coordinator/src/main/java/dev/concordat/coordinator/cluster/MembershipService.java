@@ -51,7 +51,8 @@ final class MembershipService {
     void remove(String node) {
         MembershipChange removed = membership.remove(node, () -> urls.markRemoved(node));
         // An earlier request may have removed the member and failed before deleting its URL.
-        boolean partlyRemoved = removed instanceof MembershipChange.NotMember && urls.of(node) != null;
+        boolean partlyRemoved = removed instanceof MembershipChange.NotMember
+                && coordinator.applied().nodes().find(node) != null;
         requireDone(node, partlyRemoved ? new MembershipChange.Done(false) : removed);
         coordinator.forgetNode(node);
         LOGGER.atInfo().addKeyValue("node", node).log("Member removed");

@@ -8,7 +8,6 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.web.problem.Problem;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -29,20 +28,6 @@ final class NodeUrls {
 
     NodeUrls(Coordinator coordinator) {
         this.coordinator = coordinator;
-    }
-
-    /** Returns the URL announced for the node, or null if there is none. */
-    @Nullable
-    String of(String node) {
-        ClusterNode existing = coordinator.applied().nodes().find(node);
-        return existing == null ? null : existing.url();
-    }
-
-    /** Returns the version and commit that the node announced, or null if it has not done so. */
-    @Nullable
-    String buildOf(String node) {
-        ClusterNode existing = coordinator.applied().nodes().find(node);
-        return existing == null || existing.build().isEmpty() ? null : existing.build();
     }
 
     /** Announces this node, unless the state already has exactly this entry. */
