@@ -16,6 +16,7 @@ import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.io.HttpClientResponseHandler;
 import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
 import org.apache.hc.core5.util.TimeValue;
@@ -32,10 +33,12 @@ final class ConnectionPool implements AutoCloseable {
     private static final TimeValue LIFETIME = TimeValue.ofMinutes(5);
     private static final TimeValue VALIDATE_AFTER_INACTIVITY = TimeValue.ofMilliseconds(500);
 
+    private final GatewaySettings settings;
     private final CloseableHttpClient client;
     private final ScheduledThreadPoolExecutor timeoutScheduler;
 
     ConnectionPool(String name, GatewaySettings settings, AllowedUrls allowed) {
+        this.settings = settings;
         var connections = PoolingHttpClientConnectionManagerBuilder.create()
                 .setDnsResolver(new AllowListDnsResolver(allowed, SystemDefaultDnsResolver.INSTANCE))
                 .setTlsSocketStrategy(tls(settings))
@@ -73,11 +76,15 @@ final class ConnectionPool implements AutoCloseable {
                         new DefaultClientTlsStrategy(source.get()).upgrade(socket, host, port, attachment, context);
     }
 
-    /** Executes the request, and cancels it if it has not completed within the timeout. */
+    /** Executes the request with the token, and cancels it after the timeout plus the time allowed for connecting. */
     <T> T execute(HttpUriRequestBase request, Duration timeout, HttpClientResponseHandler<T> reader)
             throws IOException {
-        ScheduledFuture<?> timeoutTask =
-                timeoutScheduler.schedule(request::cancel, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        if (settings.token() != null) {
+            request.setHeader(
+                    HttpHeaders.AUTHORIZATION, "Bearer " + settings.token().get());
+        }
+        ScheduledFuture<?> timeoutTask = timeoutScheduler.schedule(
+                request::cancel, timeout.plus(settings.connectTimeout()).toMillis(), TimeUnit.MILLISECONDS);
         try {
             return client.execute(request, reader);
         } finally {

@@ -68,7 +68,7 @@ final class HttpGateway implements Gateway {
         }
         HttpPost request = request(participantCall);
         try {
-            return pool.execute(request, timeout.plus(settings.connectTimeout()), this::read);
+            return pool.execute(request, timeout, this::read);
         } catch (ConnectionRequestTimeoutException busy) {
             return new CallResult.NotCalled("this node has no connection to spare");
         } catch (OversizeException oversize) {
@@ -118,10 +118,6 @@ final class HttpGateway implements Gateway {
         }
         request.setEntity(new ByteArrayEntity(body, ContentType.APPLICATION_JSON));
         request.setHeader(HttpHeaders.ACCEPT, ContentType.APPLICATION_JSON.getMimeType());
-        if (settings.token() != null) {
-            request.setHeader(
-                    HttpHeaders.AUTHORIZATION, "Bearer " + settings.token().get());
-        }
         Timeout timeout = Timeout.of(Math.max(1, participantCall.timeout().toMillis()), TimeUnit.MILLISECONDS);
         request.setConfig(RequestConfig.custom()
                 .setConnectionRequestTimeout(Timeout.of(settings.connectTimeout()))

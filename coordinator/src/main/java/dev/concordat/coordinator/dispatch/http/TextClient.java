@@ -65,10 +65,6 @@ public final class TextClient implements AutoCloseable {
             request.setEntity(
                     new ByteArrayEntity(body.getBytes(StandardCharsets.UTF_8), ContentType.create("text/plain")));
         }
-        if (settings.token() != null) {
-            request.setHeader(
-                    HttpHeaders.AUTHORIZATION, "Bearer " + settings.token().get());
-        }
         request.setConfig(RequestConfig.custom()
                 .setConnectionRequestTimeout(Timeout.of(settings.connectTimeout()))
                 // The client would otherwise offer a TLS upgrade with each GET, which some proxies reject.
@@ -79,7 +75,7 @@ public final class TextClient implements AutoCloseable {
 
     private Result execute(HttpUriRequestBase request) {
         try {
-            return pool.execute(request, settings.responseTimeout().plus(settings.connectTimeout()), this::read);
+            return pool.execute(request, settings.responseTimeout(), this::read);
         } catch (ConnectionRequestTimeoutException
                 | UnknownHostException
                 | ConnectTimeoutException
