@@ -30,8 +30,7 @@ class AdapterConfiguration {
 
     @Bean
     GatewaySettings gatewaySettings(NodeSettings settings, ConfiguredSslBundles bundles) {
-        return GatewaySettings.defaults(settings.cluster(), settings.participantToken())
-                .withTls(bundles.callbacks());
+        return GatewaySettings.defaults(settings.cluster(), settings.participantToken(), bundles.callbacks());
     }
 
     @Bean

@@ -41,22 +41,10 @@ public record GatewaySettings(
         }
     }
 
-    public static GatewaySettings defaults(String coordinator, @Nullable Supplier<String> token) {
+    public static GatewaySettings defaults(
+            String coordinator, @Nullable Supplier<String> token, @Nullable Supplier<SSLContext> tls) {
         return new GatewaySettings(
-                coordinator, token, Duration.ofSeconds(1), Duration.ofSeconds(5), 256 * 1024, 512, 64, null);
-    }
-
-    /** Returns a copy with the given SSL context. */
-    public GatewaySettings withTls(@Nullable Supplier<SSLContext> other) {
-        return new GatewaySettings(
-                coordinator,
-                token,
-                connectTimeout,
-                responseTimeout,
-                maxResponseBytes,
-                maxConnections,
-                maxConnectionsPerHost,
-                other);
+                coordinator, token, Duration.ofSeconds(1), Duration.ofSeconds(5), 256 * 1024, 512, 64, tls);
     }
 
     /** Omits the token. */

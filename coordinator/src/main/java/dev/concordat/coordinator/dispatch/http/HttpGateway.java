@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.dispatch.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.concordat.coordinator.dispatch.CallResult;
 import dev.concordat.coordinator.dispatch.Gateway;
 import dev.concordat.coordinator.dispatch.ParticipantCall;
@@ -37,6 +38,7 @@ import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -46,16 +48,21 @@ final class HttpGateway implements Gateway {
     private static final int OK = 200;
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\\p{Cs}]");
 
+    /** A separate mapper, because participants' responses are not parsed as strictly as REST requests. */
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            // Omit null fields: older and third-party participants do not know the instance field.
+            .changeDefaultPropertyInclusion(defaults -> JsonInclude.Value.ALL_NON_NULL)
+            .build();
+
     private final ConnectionPool pool;
     private final GatewaySettings settings;
     private final AllowedUrls allowed;
-    private final JsonMapper json;
 
-    HttpGateway(ConnectionPool pool, GatewaySettings settings, AllowedUrls allowed, JsonMapper json) {
+    HttpGateway(ConnectionPool pool, GatewaySettings settings, AllowedUrls allowed) {
         this.pool = pool;
         this.settings = settings;
         this.allowed = allowed;
-        this.json = json;
     }
 
     @Override
@@ -112,7 +119,7 @@ final class HttpGateway implements Gateway {
                         key.transaction().value(), key.branch().value(), traceContexts.forBranch(key.transaction())))
                 .toList();
         byte[] body =
-                json.writeValueAsBytes(new CallbackRequest(settings.coordinator(), calls, participantCall.instance()));
+                JSON.writeValueAsBytes(new CallbackRequest(settings.coordinator(), calls, participantCall.instance()));
         if (traceContexts.header() != null) {
             request.setHeader(TraceParent.NAME, traceContexts.header());
         }
@@ -137,7 +144,7 @@ final class HttpGateway implements Gateway {
         HttpEntity entity = response.getEntity();
         byte[] body = entity == null ? new byte[0] : readLimited(entity);
         try {
-            JsonNode results = json.readTree(body).path("results");
+            JsonNode results = JSON.readTree(body).path("results");
             return results.isArray()
                     ? parseResults(results)
                     : new CallResult.Unusable("the answer is not the JSON that was expected");
@@ -175,7 +182,7 @@ final class HttpGateway implements Gateway {
             return "";
         }
         try {
-            ProblemBody problem = json.readValue(readLimited(entity), ProblemBody.class);
+            ProblemBody problem = JSON.readValue(readLimited(entity), ProblemBody.class);
             return Stream.of(problem.title(), problem.detail())
                     .filter(text -> text != null && !text.isBlank())
                     .map(text -> ": " + UNPRINTABLE.matcher(text).replaceAll("?"))

@@ -33,9 +33,9 @@ class CallbackSocketTest {
             TraceParent.parse("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
 
     private final AllowedUrls allowed = AllowedUrls.defaults();
-    private final GatewaySettings settings = GatewaySettings.defaults("cluster-1", null);
+    private final GatewaySettings settings = GatewaySettings.defaults("cluster-1", null, null);
     private final ConnectionPool pool = new ConnectionPool("test", settings, allowed);
-    private final HttpGateway gateway = new HttpGateway(pool, settings, allowed, HttpGatewayConfiguration.json());
+    private final HttpGateway gateway = new HttpGateway(pool, settings, allowed);
     private final ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final FutureTask<String> request = new FutureTask<>(this::readAndReset);
 

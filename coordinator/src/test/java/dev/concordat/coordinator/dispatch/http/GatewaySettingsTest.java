@@ -30,7 +30,7 @@ class GatewaySettingsTest {
 
     @Test
     void toStringHidesTheToken() {
-        assertThat(GatewaySettings.defaults("cluster-1", () -> "secret").toString())
+        assertThat(GatewaySettings.defaults("cluster-1", () -> "secret", null).toString())
                 .contains("cluster-1")
                 .doesNotContain("secret");
     }

@@ -46,9 +46,9 @@ class HttpGatewayTest {
 
     private final List<String> received = new CopyOnWriteArrayList<>();
     private final AllowedUrls allowed = AllowedUrls.defaults();
-    private final GatewaySettings settings = GatewaySettings.defaults("cluster-1", () -> "secret");
+    private final GatewaySettings settings = GatewaySettings.defaults("cluster-1", () -> "secret", null);
     private final ConnectionPool pool = new ConnectionPool("test", settings, allowed);
-    private final HttpGateway gateway = new HttpGateway(pool, settings, allowed, HttpGatewayConfiguration.json());
+    private final HttpGateway gateway = new HttpGateway(pool, settings, allowed);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server = server();
 

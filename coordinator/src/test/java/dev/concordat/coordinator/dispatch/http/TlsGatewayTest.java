@@ -47,7 +47,7 @@ class TlsGatewayTest {
             new AtomicReference<>(COORDINATORS.issue("coordinator").sslContext(SERVICES));
     private final HttpsServer participant;
     private final AllowedUrls allowed = AllowedUrls.of(List.of("https://127.0.0.1"));
-    private final GatewaySettings settings = GatewaySettings.defaults("c", null).withTls(own::get);
+    private final GatewaySettings settings = GatewaySettings.defaults("c", null, own::get);
 
     TlsGatewayTest() throws IOException {
         participant = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -94,7 +94,7 @@ class TlsGatewayTest {
 
     private CallResult post(ConnectionPool pool) {
         BranchKey key = new BranchKey(new TransactionId("01ARZ3NDEKTSV4RRFFQ69G5FAV"), new BranchId("1"));
-        return new HttpGateway(pool, settings, allowed, HttpGatewayConfiguration.json())
+        return new HttpGateway(pool, settings, allowed)
                 .post(new ParticipantCall(
                         "https://127.0.0.1:" + participant.getAddress().getPort(),
                         null,
