@@ -46,8 +46,9 @@ final class Channels implements AppliedListener {
 
     /** Returns when the poll has an order, its timeout has passed, or it was replaced; null if this node does not lead. */
     @Nullable
-    PollResponse poll(PollRequest request) throws InterruptedException {
+    PollResponse poll(PollRequest request, boolean consentsToCuts) throws InterruptedException {
         String address = Instance.address(request.participant(), request.channel());
+        consents.recordPoll(address, consentsToCuts, now());
         CompletableFuture<PollResponse> response = withChannel(address, channel -> channel.poll(request, now()));
         if (response == null) {
             return null;

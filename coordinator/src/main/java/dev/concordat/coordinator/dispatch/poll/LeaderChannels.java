@@ -3,7 +3,6 @@ package dev.concordat.coordinator.dispatch.poll;
 import dev.concordat.coordinator.dispatch.CallResult;
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.runtime.CutOrders;
-import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.protocol.PollResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,13 +63,7 @@ final class LeaderChannels {
 
     private ChannelRequest.@Nullable Response handle(ChannelRequest request) throws InterruptedException {
         if (request.poll() != null) {
-            channels.consents()
-                    .recordPoll(
-                            Instance.address(
-                                    request.poll().participant(), request.poll().channel()),
-                            Boolean.TRUE.equals(request.consents()),
-                            Channels.now());
-            PollResponse polled = channels.poll(request.poll());
+            PollResponse polled = channels.poll(request.poll(), Boolean.TRUE.equals(request.consents()));
             return polled == null ? null : ChannelRequest.Response.of(polled);
         }
         String address = Objects.requireNonNull(request.address());
