@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +40,10 @@ public final class Replica {
      *
      * @param replies completed by the thread that applies entries, so a direct dependent must do no more than wake
      *     another thread
+     * @param reachedLog whether the entry may be in this node's own log. A leader reports "not leader" both for rejected
+     *     calls and for entries that were in its log when it lost leadership, and only this distinguishes the two
      */
-    public record PendingAppend(long sequence, CompletableFuture<List<Reply>> replies) {}
+    public record PendingAppend(long sequence, CompletableFuture<List<Reply>> replies, AtomicBoolean reachedLog) {}
 
     private final String node;
     private final long incarnation;
@@ -72,7 +75,8 @@ public final class Replica {
 
     /** Registers a pending append. {@link #entry} creates the entry that completes it, {@link #unregisterAppend} abandons it. */
     public PendingAppend registerAppend() {
-        PendingAppend pending = new PendingAppend(sequences.incrementAndGet(), new CompletableFuture<>());
+        PendingAppend pending =
+                new PendingAppend(sequences.incrementAndGet(), new CompletableFuture<>(), new AtomicBoolean());
         pendingAppends.put(pending.sequence(), pending);
         return pending;
     }
@@ -85,6 +89,19 @@ public final class Replica {
                 appliedState.state().nodes().level(),
                 LogTime.ZERO,
                 commands);
+    }
+
+    /** Records that the entry may be in this node's log from now on, if a local caller is waiting for it. */
+    public void markAppended(LogEntry entry) {
+        @Nullable PendingAppend pending = isLocal(entry) ? pendingAppends.get(entry.sequence()) : null;
+        if (pending != null) {
+            pending.reachedLog().set(true);
+        }
+    }
+
+    /** Whether this incarnation of the node created the entry. */
+    public boolean isLocal(LogEntry entry) {
+        return entry.incarnation() == incarnation && entry.origin().equals(node);
     }
 
     public void unregisterAppend(PendingAppend pending) {
@@ -145,10 +162,7 @@ public final class Replica {
     }
 
     private void reply(LogEntry entry, List<Reply> replies) {
-        if (entry.incarnation() != incarnation || !entry.origin().equals(node)) {
-            return;
-        }
-        @Nullable PendingAppend pending = pendingAppends.remove(entry.sequence());
+        @Nullable PendingAppend pending = isLocal(entry) ? pendingAppends.remove(entry.sequence()) : null;
         if (pending != null) {
             pending.replies().complete(List.copyOf(replies));
         }

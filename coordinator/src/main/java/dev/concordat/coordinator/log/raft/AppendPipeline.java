@@ -9,13 +9,9 @@ import java.util.concurrent.Executors;
  *
  * @param executor runs the tasks that wait for an entry
  */
-record AppendPipeline(
-        LocalAppends localAppends,
-        AppendBatcher batcher,
-        ForwardingTracker forwardingTracker,
-        ExecutorService executor) {
+record AppendPipeline(AppendBatcher batcher, ForwardingTracker forwardingTracker, ExecutorService executor) {
 
-    static AppendPipeline of(RaftOptions options, long incarnation, Replica replica) {
+    static AppendPipeline of(RaftOptions options, Replica replica) {
         ExecutorService executor = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("log-", 0).factory());
         ForwardingTracker forwardingTracker = new ForwardingTracker(System::nanoTime);
@@ -24,6 +20,6 @@ record AppendPipeline(
                 forwardingTracker::hasRecentTransactions,
                 options.timing().leaderTimeout(),
                 executor);
-        return new AppendPipeline(new LocalAppends(options.node(), incarnation), batcher, forwardingTracker, executor);
+        return new AppendPipeline(batcher, forwardingTracker, executor);
     }
 }

@@ -21,12 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Processes an entry on the leader before it is appended: adds the leader's timestamp (R4), and rejects entries that
  * must not get into the log. Thread-safe.
  */
-record EntryPreprocessor(
-        InstantSource clock,
-        NodeVitals vitals,
-        LocalAppends appends,
-        Replica replica,
-        ForwardingTracker forwardingTracker) {
+record EntryPreprocessor(InstantSource clock, NodeVitals vitals, Replica replica, ForwardingTracker forwardingTracker) {
 
     /** Returns the context of the entry to append, or a context that carries the reason for rejecting it. */
     TransactionContext process(RaftClientRequest request, StateMachine machine) {
@@ -39,7 +34,7 @@ record EntryPreprocessor(
         try {
             LogEntry entry = EntryCodec.decode(stamped.asReadOnlyByteBuffer());
             for (LogEntry part : entry.parts()) {
-                if (!appends.isLocal(part)) {
+                if (!replica.isLocal(part)) {
                     forwardingTracker.recordForwarded(
                             RaftPeerId.valueOf(part.origin()),
                             part.commands().stream().anyMatch(EntryPreprocessor::isTransactional));
@@ -89,7 +84,7 @@ record EntryPreprocessor(
     /** Records that the entry may be in this node's log from now on. */
     void beforeAppend(TransactionContext transaction) {
         if (transaction.getStateMachineContext() instanceof LogEntry entry) {
-            entry.parts().forEach(appends::markAppended);
+            entry.parts().forEach(replica::markAppended);
         }
     }
 

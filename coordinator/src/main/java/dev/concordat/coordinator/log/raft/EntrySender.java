@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -32,22 +33,16 @@ final class EntrySender implements AutoCloseable {
 
     private final RaftServer server;
     private final RaftServer.Division division;
-    private final LocalAppends appends;
     private final AppendBatcher batcher;
     private final ClientId client = ClientId.randomId();
     private final RaftClientRpc rpc;
     private final LeaderWait leaderWait;
 
-    EntrySender(
-            RaftServer server,
-            RaftServer.Division division,
-            LocalAppends appends,
-            AppendBatcher batcher,
-            RaftTransport transport) {
+    EntrySender(RaftServer server, RaftServer.Division division, AppendBatcher batcher, RaftTransport transport) {
+
         this.batcher = batcher;
         this.server = server;
         this.division = division;
-        this.appends = appends;
         this.leaderWait = new LeaderWait(() -> division.getInfo().getLeaderId());
         this.rpc = transport.client(client);
     }
@@ -81,18 +76,18 @@ final class EntrySender implements AutoCloseable {
     /** Appends in process. The replies arrive as soon as the entry is applied, so this need not wait for Ratis too. */
     private AppendAttempt appendLocally(RaftClientRequest request, Replica.PendingAppend pending, Duration timeout)
             throws InterruptedException {
-        long sequence = pending.sequence();
+        AtomicBoolean reachedLog = pending.reachedLog();
         try {
             CompletableFuture<RaftClientReply> response = batcher.append(server, request);
             var unused =
                     CompletableFuture.anyOf(response, pending.replies()).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return pending.replies().isDone()
                     ? new AppendAttempt.Succeeded()
-                    : AppendAttempt.of(response.join(), appends.reachedLog(sequence));
+                    : AppendAttempt.of(response.join(), reachedLog.get());
         } catch (ExecutionException e) {
-            return AppendAttempt.of(e.getCause(), appends.reachedLog(sequence));
+            return AppendAttempt.of(e.getCause(), reachedLog.get());
         } catch (IOException e) {
-            return AppendAttempt.of(e, appends.reachedLog(sequence));
+            return AppendAttempt.of(e, reachedLog.get());
         } catch (TimeoutException e) {
             // The entry may still be appended.
             return new AppendAttempt.Unknown(e);

@@ -91,8 +91,8 @@ public final class RatisLog implements ReplicatedLog {
         this.vitals = watchdogContext.vitals();
         this.machine = machine;
         this.replica = replica;
-        this.sender = new EntrySender(server, division, pipeline.localAppends(), pipeline.batcher(), transport);
-        this.appender = new RetryingAppender(replica, pipeline.localAppends(), sender, options.timing());
+        this.sender = new EntrySender(server, division, pipeline.batcher(), transport);
+        this.appender = new RetryingAppender(replica, sender, options.timing());
         this.reader = new LinearizableReader(sender, replica, options.timing().leaderTimeout(), executor);
         this.relay = new RatisRelay(division, machine, transport, executor);
         this.clockComparison =
@@ -135,11 +135,10 @@ public final class RatisLog implements ReplicatedLog {
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();
         ReadIndexHeartbeats.requireEachReadConfirmed();
-        long incarnation = new SecureRandom().nextLong();
-        Replica replica = new Replica(options.node(), incarnation, observers);
-        AppendPipeline pipeline = AppendPipeline.of(options, incarnation, replica);
-        EntryPreprocessor entryPreprocessor = new EntryPreprocessor(
-                options.clock(), vitals, pipeline.localAppends(), replica, pipeline.forwardingTracker());
+        Replica replica = new Replica(options.node(), new SecureRandom().nextLong(), observers);
+        AppendPipeline pipeline = AppendPipeline.of(options, replica);
+        EntryPreprocessor entryPreprocessor =
+                new EntryPreprocessor(options.clock(), vitals, replica, pipeline.forwardingTracker());
         CoordinatorStateMachine machine = new CoordinatorStateMachine(replica, entryPreprocessor, halt);
         try {
             NodeIdentity identity = new NodeIdentity(options);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * limits of {@link RaftOptions.Timing}. A duplicate entry is harmless, because commands are idempotent, and the first
  * copy provides the replies.
  */
-record RetryingAppender(Replica replica, LocalAppends appends, EntrySender sender, RaftOptions.Timing timing) {
+record RetryingAppender(Replica replica, EntrySender sender, RaftOptions.Timing timing) {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
@@ -28,7 +28,6 @@ record RetryingAppender(Replica replica, LocalAppends appends, EntrySender sende
      */
     List<Reply> append(List<Command> commands) {
         Replica.PendingAppend pending = replica.registerAppend();
-        appends.register(pending.sequence());
         try {
             byte[] entry = EntryCodec.encodeWithinLimits(replica.entry(pending, commands));
             return appendWithRetries(pending, entry);
@@ -37,7 +36,6 @@ record RetryingAppender(Replica replica, LocalAppends appends, EntrySender sende
             throw new LogIndeterminateException("interrupted while the entry was being appended", e);
         } finally {
             replica.unregisterAppend(pending);
-            appends.unregister(pending.sequence());
         }
     }
 

@@ -41,11 +41,10 @@ class CoordinatorStateMachineTest {
     private final List<String> halts = new ArrayList<>();
     private final NodeVitals vitals = new NodeVitals();
     private final ForwardingTracker forwardingTracker = new ForwardingTracker(System::nanoTime);
-    private final LocalAppends appends = new LocalAppends("n1", 5);
     private final Replica replica = new Replica("n1", 5, List.of());
     private final CoordinatorStateMachine machine = new CoordinatorStateMachine(
             replica,
-            new EntryPreprocessor(InstantSource.fixed(NOW), vitals, appends, replica, forwardingTracker),
+            new EntryPreprocessor(InstantSource.fixed(NOW), vitals, replica, forwardingTracker),
             (reason, cause) -> halts.add(reason));
 
     @Test
@@ -108,13 +107,25 @@ class CoordinatorStateMachineTest {
 
     @Test
     void appendCountsAsInTheLogFromPreAppendOn() throws IOException {
-        TransactionContext transaction = machine.startTransaction(request(entry()));
-        appends.register(9);
-        assertThat(appends.reachedLog(9)).isFalse();
+        Replica.PendingAppend pending = replica.registerAppend();
+        LogEntry entry = replica.entry(pending, List.of(new Command.AdvanceTime()));
+        TransactionContext transaction = machine.startTransaction(request(EntryCodec.encode(entry)));
+        assertThat(pending.reachedLog()).isFalse();
 
         machine.preAppendTransaction(transaction);
 
-        assertThat(appends.reachedLog(9)).isTrue();
+        assertThat(pending.reachedLog()).isTrue();
+    }
+
+    @Test
+    void entryOfAnEarlierIncarnationDoesNotCountAsTheAppend() throws IOException {
+        Replica.PendingAppend pending = replica.registerAppend();
+        LogEntry earlier =
+                new LogEntry("n1", 4, pending.sequence(), 1, LogTime.ZERO, List.of(new Command.AdvanceTime()));
+
+        machine.preAppendTransaction(machine.startTransaction(request(EntryCodec.encode(earlier))));
+
+        assertThat(pending.reachedLog()).isFalse();
     }
 
     @Test
@@ -140,7 +151,7 @@ class CoordinatorStateMachineTest {
         LogObserver closed = stub(LogObserver.class, Map.of());
         CoordinatorStateMachine leader = new CoordinatorStateMachine(
                 new Replica("n1", 5, List.of(closed)),
-                new EntryPreprocessor(InstantSource.fixed(NOW), vitals, appends, replica, forwardingTracker),
+                new EntryPreprocessor(InstantSource.fixed(NOW), vitals, replica, forwardingTracker),
                 (reason, cause) -> halts.add(reason));
         DivisionInfo info = stub(DivisionInfo.class, Map.of("isLeader", true, "getCurrentTerm", 3L));
         RaftServer.Division division = stub(RaftServer.Division.class, Map.of("getInfo", info));
