@@ -45,6 +45,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
 
     private final Replica replica;
     private final EntryPreprocessor entryPreprocessor;
+    private final MembershipCheck membershipCheck;
     private final Halt halt;
     private final SnapshotFiles files = new SnapshotFiles();
     private final SnapshotWriter snapshots = new SnapshotWriter(files, this::checkpointToWrite);
@@ -55,19 +56,15 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             new SnapshotWriter.Checkpoint(TermIndex.INITIAL_VALUE, CoordinatorState.empty());
     private volatile boolean stopping;
     private volatile @Nullable StorageGuard storage;
-    private volatile @Nullable MembershipCheck membershipCheck;
     private volatile Function<ByteString, CompletableFuture<Message>> relayHandler =
             request -> CompletableFuture.completedFuture(Message.EMPTY);
 
-    CoordinatorStateMachine(Replica replica, EntryPreprocessor entryPreprocessor, Halt halt) {
+    CoordinatorStateMachine(
+            Replica replica, EntryPreprocessor entryPreprocessor, MembershipCheck membershipCheck, Halt halt) {
         this.replica = replica;
         this.entryPreprocessor = entryPreprocessor;
+        this.membershipCheck = membershipCheck;
         this.halt = halt;
-    }
-
-    /** Sets the listener for membership changes and for the log closing itself. */
-    void setMembershipCheck(MembershipCheck listener) {
-        membershipCheck = listener;
     }
 
     /** Sets the handler for {@link RatisRelay} requests. */
@@ -80,10 +77,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
      */
     void markStopping() {
         stopping = true;
-        @Nullable MembershipCheck check = membershipCheck;
-        if (check != null) {
-            check.markStopping();
-        }
+        membershipCheck.markStopping();
     }
 
     /** Writes a snapshot of the newest state. The caller then makes Ratis request a snapshot, which publishes it. */
@@ -273,12 +267,8 @@ final class CoordinatorStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
-        @Nullable MembershipCheck check = membershipCheck;
-        if (check == null) {
-            return;
-        }
         try {
-            check.onMembersChanged();
+            membershipCheck.onMembersChanged();
         } catch (IOException e) {
             halt.halt("the node's identity cannot be written", e);
         }
@@ -306,14 +296,8 @@ final class CoordinatorStateMachine extends BaseStateMachine {
 
     /** Ratis closes itself after some failures, and after a pause so long that its state may be out of date. */
     private void haltUnlessStopping() {
-        if (stopping) {
-            return;
-        }
-        @Nullable MembershipCheck check = membershipCheck;
-        if (check == null) {
-            halt.halt("the log closed itself", null);
-        } else {
-            check.onUnexpectedClose();
+        if (!stopping) {
+            membershipCheck.onUnexpectedClose();
         }
     }
 

@@ -124,14 +124,6 @@ final class EntrySender implements AutoCloseable {
         }
     }
 
-    /** Creates a read request addressed to this node. It appends nothing. */
-    static RaftClientRequest readRequest(ClientId client, RaftServer.Division division, Duration timeout) {
-        return request(client, division.getId(), division.getMemberId().getGroupId(), newCallId(), Message.EMPTY)
-                .setType(RaftClientRequest.readRequestType())
-                .setTimeoutMs(timeout.toMillis())
-                .build();
-    }
-
     private static RaftClientRequest.Builder request(
             ClientId client, RaftPeerId to, RaftGroupId group, long callId, Message message) {
         return RaftClientRequest.newBuilder()
@@ -142,11 +134,15 @@ final class EntrySender implements AutoCloseable {
                 .setMessage(message);
     }
 
-    /** Sends a {@link #readRequest} and waits for the reply, but only as long as the leader stays the same. */
+    /** Sends a read to this node, which appends nothing, and waits for the reply as long as the leader stays the same. */
     RaftClientReply read(Deadline deadline)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
-        RaftClientRequest request = readRequest(client, division, deadline.remaining());
+        RaftClientRequest request = request(
+                        client, division.getId(), division.getMemberId().getGroupId(), newCallId(), Message.EMPTY)
+                .setType(RaftClientRequest.readRequestType())
+                .setTimeoutMs(deadline.remaining().toMillis())
+                .build();
         return leaderWait.await(server.submitClientRequestAsync(request), leader, deadline.remaining());
     }
 

@@ -61,8 +61,8 @@ public final class RatisLog implements ReplicatedLog {
     private final @Nullable ClockComparison clockComparison;
     private final CommitGate gate;
     private final LogStatusReader status;
-    private final NodeVitals vitals;
     private final Watchdog watchdog;
+    private final ReplicationMonitor replication;
     private final RatisMembership ratisMembership;
     private final ExecutorService executor;
     private final Semaphore inFlight = new Semaphore(MAX_APPENDS_IN_FLIGHT);
@@ -71,26 +71,35 @@ public final class RatisLog implements ReplicatedLog {
     /** The earliest time of the next search for a node with free disk space. */
     private volatile Deadline nextTransferAttempt = Deadline.after(Duration.ZERO);
 
-    /** The watchdog's disk probe, and the targets of its findings. */
-    private record WatchdogContext(DiskMonitor.DiskProbe probe, NodeVitals vitals, Halt halt) {}
-
     private RatisLog(
             RaftOptions options,
-            RaftTransport transport,
-            RaftServer server,
-            RaftServer.Division division,
-            CoordinatorStateMachine machine,
-            Replica replica,
-            AppendPipeline pipeline,
-            MembershipCheck membershipCheck,
-            WatchdogContext watchdogContext) {
+            List<LogObserver> observers,
+            NodeVitals vitals,
+            Halt halt,
+            DiskMonitor.DiskProbe diskProbe)
+            throws IOException {
+        NodeIdentity identity = new NodeIdentity(options);
+        RaftTransport transport = RaftTransport.of(options);
+        if (!options.joining() && !identity.hasParticipated()) {
+            WipedNodeCheck.refuseIfKnown(options, transport);
+        }
+        identity.check();
+
+        this.replica = new Replica(options.node(), new SecureRandom().nextLong(), observers);
+        AppendPipeline pipeline = AppendPipeline.of(options, replica);
         this.forwardingTracker = pipeline.forwardingTracker();
         this.executor = pipeline.executor();
-        this.server = server;
         this.gate = pipeline.batcher().gate();
-        this.vitals = watchdogContext.vitals();
-        this.machine = machine;
-        this.replica = replica;
+        EntryPreprocessor entryPreprocessor =
+                new EntryPreprocessor(options.clock(), vitals, replica, forwardingTracker);
+        MembershipCheck membershipCheck = new MembershipCheck(identity, transport, halt);
+        this.machine = new CoordinatorStateMachine(replica, entryPreprocessor, membershipCheck, halt);
+        this.server = RaftServerStarter.start(options, transport, pipeline, machine);
+        identity.markJoined();
+        RaftServer.Division division =
+                server.getDivision(RaftSettings.group(options).getGroupId());
+        membershipCheck.onStarted(division);
+
         this.sender = new EntrySender(server, division, pipeline.batcher(), transport);
         this.appender = new RetryingAppender(replica, sender, options.timing());
         this.reader = new LinearizableReader(sender, replica, options.timing().leaderTimeout(), executor);
@@ -99,7 +108,7 @@ public final class RatisLog implements ReplicatedLog {
                 options.clock() instanceof ClusterClock clock ? new ClockComparison(division, transport, clock) : null;
         this.status = new LogStatusReader(division, options.clock(), membershipCheck);
         this.ratisMembership = new RatisMembership(division, transport, options.self());
-        DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watchdogContext.probe(), vitals);
+        DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), diskProbe, vitals);
         HeapMonitor heap = new HeapMonitor(vitals.heapProbe(), vitals);
         this.watchdog = new Watchdog(
                 division,
@@ -110,7 +119,9 @@ public final class RatisLog implements ReplicatedLog {
                 this::transferOnLowDisk,
                 vitals,
                 membershipCheck,
-                watchdogContext.halt());
+                halt);
+        watchdog.start();
+        this.replication = new ReplicationMonitor(division, sender, vitals, membershipCheck);
     }
 
     /**
@@ -135,30 +146,8 @@ public final class RatisLog implements ReplicatedLog {
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();
         ReadIndexHeartbeats.requireEachReadConfirmed();
-        Replica replica = new Replica(options.node(), new SecureRandom().nextLong(), observers);
-        AppendPipeline pipeline = AppendPipeline.of(options, replica);
-        EntryPreprocessor entryPreprocessor =
-                new EntryPreprocessor(options.clock(), vitals, replica, pipeline.forwardingTracker());
-        CoordinatorStateMachine machine = new CoordinatorStateMachine(replica, entryPreprocessor, halt);
         try {
-            NodeIdentity identity = new NodeIdentity(options);
-            RaftTransport transport = RaftTransport.of(options);
-            if (!options.joining() && !identity.hasParticipated()) {
-                WipedNodeCheck.refuseIfKnown(options, transport);
-            }
-            identity.check();
-            MembershipCheck membershipCheck = new MembershipCheck(identity, transport, halt);
-            machine.setMembershipCheck(membershipCheck);
-            RaftServer server = RaftServerStarter.start(options, transport, pipeline, machine);
-            identity.markJoined();
-            RaftServer.Division division =
-                    server.getDivision(RaftSettings.group(options).getGroupId());
-            membershipCheck.onStarted(division);
-            WatchdogContext watchdogContext = new WatchdogContext(diskProbe, vitals, halt);
-            RatisLog log = new RatisLog(
-                    options, transport, server, division, machine, replica, pipeline, membershipCheck, watchdogContext);
-            log.watchdog.start();
-            return log;
+            return new RatisLog(options, observers, vitals, halt, diskProbe);
         } catch (LogStartException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -305,6 +294,7 @@ public final class RatisLog implements ReplicatedLog {
     void shutdown() {
         closed = true;
         watchdog.close();
+        replication.close();
         machine.markStopping();
         try (executor;
                 sender;

@@ -41,11 +41,12 @@ final class ReplicationMonitor implements AutoCloseable {
     private long unconfirmedChecks;
 
     /** Starts monitoring. */
-    ReplicationMonitor(RaftServer.Division division, NodeVitals vitals, MembershipCheck membership) {
+    ReplicationMonitor(
+            RaftServer.Division division, EntrySender sender, NodeVitals vitals, MembershipCheck membership) {
         this.division = division;
         this.vitals = vitals;
         this.membership = membership;
-        this.probe = new LeaderProbe(division);
+        this.probe = new LeaderProbe(division, sender);
         this.reconnector = new Reconnector(division);
         vitals.setLeaderConfirmed(false);
         this.loops = List.of(

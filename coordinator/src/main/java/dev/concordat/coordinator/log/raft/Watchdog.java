@@ -42,7 +42,6 @@ final class Watchdog implements AutoCloseable {
     private final AtomicReference<StallDetector.@Nullable Sample> latestSample = new AtomicReference<>();
     private volatile boolean closed;
     private List<Loop> loops = List.of();
-    private @Nullable ReplicationMonitor replication;
 
     /**
      * Creates a watchdog that is not started yet.
@@ -77,7 +76,6 @@ final class Watchdog implements AutoCloseable {
                 Loop.start(Thread.ofPlatform().daemon().name("watchdog-looks"), this::takeSample),
                 Loop.start(Thread.ofPlatform().daemon().name("watchdog"), this::evaluate),
                 Loop.start(Thread.ofPlatform().daemon().name("watchdog-heap"), this::checkHeap));
-        replication = new ReplicationMonitor(division, vitals, membershipCheck);
     }
 
     private void takeSample() throws InterruptedException {
@@ -160,8 +158,5 @@ final class Watchdog implements AutoCloseable {
     public void close() {
         closed = true;
         loops.forEach(Loop::close);
-        if (replication != null) {
-            replication.close();
-        }
     }
 }

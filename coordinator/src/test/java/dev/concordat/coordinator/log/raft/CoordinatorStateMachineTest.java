@@ -2,9 +2,11 @@ package dev.concordat.coordinator.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.EntryCodec;
+import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LogEntry;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.Replica;
@@ -18,9 +20,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -37,15 +39,17 @@ import org.junit.jupiter.api.Test;
 class CoordinatorStateMachineTest {
 
     private static final Instant NOW = Instant.ofEpochMilli(1_790_000_000_000L);
+    private static final RaftOptions OPTIONS = RaftOptions.of(
+            "n1", "test", Path.of("data"), List.of(new RaftOptions.Member("n1", "localhost", 24001)), false);
 
-    private final List<String> halts = new ArrayList<>();
+    private final List<String> halts = new CopyOnWriteArrayList<>();
     private final NodeVitals vitals = new NodeVitals();
     private final ForwardingTracker forwardingTracker = new ForwardingTracker(System::nanoTime);
+    private final Halt halt = (reason, cause) -> halts.add(reason);
+    private final MembershipCheck membershipCheck =
+            new MembershipCheck(new NodeIdentity(OPTIONS), RaftTransport.of(OPTIONS), halt);
     private final Replica replica = new Replica("n1", 5, List.of());
-    private final CoordinatorStateMachine machine = new CoordinatorStateMachine(
-            replica,
-            new EntryPreprocessor(InstantSource.fixed(NOW), vitals, replica, forwardingTracker),
-            (reason, cause) -> halts.add(reason));
+    private final CoordinatorStateMachine machine = machine(replica);
 
     @Test
     void aLogThatCannotBeWrittenHaltsTheNode() {
@@ -58,7 +62,7 @@ class CoordinatorStateMachineTest {
     void aLogThatClosesItselfHaltsTheNode() throws IOException {
         machine.close();
 
-        assertThat(halts).containsExactly("the log closed itself");
+        await().untilAsserted(() -> assertThat(halts).containsExactly("the log closed itself"));
     }
 
     @Test
@@ -67,6 +71,7 @@ class CoordinatorStateMachineTest {
 
         machine.close();
 
+        assertThat(membershipCheck.isHandlingClose()).isFalse();
         assertThat(halts).isEmpty();
     }
 
@@ -147,12 +152,15 @@ class CoordinatorStateMachineTest {
         assertThat(halts).isEmpty();
     }
 
+    private CoordinatorStateMachine machine(Replica driven) {
+        EntryPreprocessor preprocessor =
+                new EntryPreprocessor(InstantSource.fixed(NOW), vitals, driven, forwardingTracker);
+        return new CoordinatorStateMachine(driven, preprocessor, membershipCheck, halt);
+    }
+
     private CoordinatorStateMachine leaderWhoseObserversFail() throws Exception {
         LogObserver closed = stub(LogObserver.class, Map.of());
-        CoordinatorStateMachine leader = new CoordinatorStateMachine(
-                new Replica("n1", 5, List.of(closed)),
-                new EntryPreprocessor(InstantSource.fixed(NOW), vitals, replica, forwardingTracker),
-                (reason, cause) -> halts.add(reason));
+        CoordinatorStateMachine leader = machine(new Replica("n1", 5, List.of(closed)));
         DivisionInfo info = stub(DivisionInfo.class, Map.of("isLeader", true, "getCurrentTerm", 3L));
         RaftServer.Division division = stub(RaftServer.Division.class, Map.of("getInfo", info));
         RaftServer server = stub(RaftServer.class, Map.of("getDivision", division));
