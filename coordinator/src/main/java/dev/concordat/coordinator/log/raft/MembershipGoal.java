@@ -51,7 +51,9 @@ sealed interface MembershipGoal {
             if (voter == asVoter) {
                 return new MembershipStep.Reached();
             }
-            return asVoter ? promote(view) : demote(view, observedFor);
+            return asVoter
+                    ? promote(view)
+                    : removeVoter(node(), MembershipView.with(view.standbys(), member), view, observedFor);
         }
 
         private MembershipStep promote(MembershipView view) {
@@ -61,14 +63,6 @@ sealed interface MembershipGoal {
             }
             return new MembershipStep.SetMembers(
                     MembershipView.with(view.voters(), member), view.standbysWithout(node()));
-        }
-
-        private MembershipStep demote(MembershipView view, Duration observedFor) {
-            MembershipStep step = MembershipGoal.checkVoterRemoval(node(), view, observedFor);
-            return step instanceof MembershipStep.Reached
-                    ? new MembershipStep.SetMembers(
-                            view.votersWithout(node()), MembershipView.with(view.standbys(), member))
-                    : step;
         }
     }
 
@@ -83,10 +77,7 @@ sealed interface MembershipGoal {
             if (view.voter(node) == null) {
                 return new MembershipStep.Absent();
             }
-            MembershipStep step = checkVoterRemoval(node, view, observedFor);
-            return step instanceof MembershipStep.Reached
-                    ? new MembershipStep.SetMembers(view.votersWithout(node), view.standbys())
-                    : step;
+            return removeVoter(node, view.standbys(), view, observedFor);
         }
     }
 
@@ -115,10 +106,13 @@ sealed interface MembershipGoal {
     }
 
     /**
-     * Returns {@link MembershipStep.Reached} if the cluster can currently do without the voter, otherwise the next
-     * step.
+     * Returns the next step towards a group in which the node is no voter. It sets the members only if the cluster can
+     * currently do without that voter.
+     *
+     * @param standbys the standbys of that group
      */
-    private static MembershipStep checkVoterRemoval(String node, MembershipView view, Duration observedFor) {
+    private static MembershipStep removeVoter(
+            String node, List<RaftOptions.Member> standbys, MembershipView view, Duration observedFor) {
         List<RaftOptions.Member> remaining = view.votersWithout(node);
         if (remaining.isEmpty()) {
             return new MembershipStep.Refuse(
@@ -138,7 +132,7 @@ sealed interface MembershipGoal {
                     + " those that are permanently down");
         }
         if (!view.leader().equals(node)) {
-            return new MembershipStep.Reached();
+            return new MembershipStep.SetMembers(remaining, standbys);
         }
         return new MembershipStep.TransferLeadership(
                 reachable.stream().max(Comparator.comparingLong(view::commitOf)).orElseThrow());

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -43,24 +44,24 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
     @Override
     public MembershipChange addOrUpdate(MemberSpec spec, Runnable beforeAdding) {
         RaftOptions.Member member = RaftOptions.Member.of(spec.node(), spec.raftAddress());
+        Consumer<MembershipView> beforeStep = view -> {
+            if (view.member(spec.node()) == null) {
+                beforeAdding.run();
+            }
+        };
         return new ChangeOperation(
-                        view -> new MembershipGoal.AssignRole(member, spec.voter(), view.commit()),
-                        beforeAdding,
-                        RatisMembership::noOp)
+                        view -> new MembershipGoal.AssignRole(member, spec.voter(), view.commit()), beforeStep)
                 .run();
     }
 
     @Override
     public MembershipChange remove(String node, Runnable beforeRemoving) {
-        return new ChangeOperation(view -> new MembershipGoal.RemoveMember(node), RatisMembership::noOp, beforeRemoving)
-                .run();
+        return new ChangeOperation(view -> new MembershipGoal.RemoveMember(node), view -> beforeRemoving.run()).run();
     }
 
     @Override
     public MembershipChange transferLeadership(String node) {
-        return new ChangeOperation(
-                        view -> new MembershipGoal.MakeLeader(node), RatisMembership::noOp, RatisMembership::noOp)
-                .run();
+        return new ChangeOperation(view -> new MembershipGoal.MakeLeader(node), view -> {}).run();
     }
 
     /**
@@ -106,16 +107,15 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
         }
     }
 
-    private static void noOp() {}
-
     /** One membership call in progress. */
     private final class ChangeOperation {
 
         /** Derives the goal from the first view of the group. */
         private final Function<MembershipView, MembershipGoal> goalFactory;
 
-        private final Runnable beforeAdding;
-        private final Runnable beforeChanging;
+        /** Runs before each step that changes the members or the leader. */
+        private final Consumer<MembershipView> beforeStep;
+
         private final Deadline deadline = Deadline.after(CHANGE_TIMEOUT);
         private final Deadline start = Deadline.after(Duration.ZERO);
         private @Nullable MembershipGoal goal;
@@ -125,12 +125,10 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
 
         private String lastStatus = "no leader was found, and nothing was changed by this call";
 
-        /** One of the two callbacks runs before each step, depending on whether the node is already a member. */
         private ChangeOperation(
-                Function<MembershipView, MembershipGoal> goalFactory, Runnable beforeAdding, Runnable beforeChanging) {
+                Function<MembershipView, MembershipGoal> goalFactory, Consumer<MembershipView> beforeStep) {
             this.goalFactory = goalFactory;
-            this.beforeAdding = beforeAdding;
-            this.beforeChanging = beforeChanging;
+            this.beforeStep = beforeStep;
         }
 
         MembershipChange run() {
@@ -186,13 +184,13 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
             }
             return switch (goal.next(view, start.elapsed())) {
                 case MembershipStep.SetMembers setMembers -> {
-                    runCallback(view);
+                    beforeStep.accept(view);
                     admin.setMembers(leader, view, setMembers);
                     changed = true;
                     yield null;
                 }
                 case MembershipStep.TransferLeadership transfer -> {
-                    runCallback(view);
+                    beforeStep.accept(view);
                     yield tryTransfer(admin, leader, transfer.to());
                 }
                 case MembershipStep.Wait wait -> {
@@ -213,14 +211,6 @@ record RatisMembership(RaftServer.Division division, RaftTransport transport, Ra
             return admin.tryQueryMembership(leader)
                     .map(MembershipView::describeWait)
                     .orElse("");
-        }
-
-        private void runCallback(MembershipView view) {
-            if (view.member(nodeName()) == null) {
-                beforeAdding.run();
-            } else {
-                beforeChanging.run();
-            }
         }
 
         /**
