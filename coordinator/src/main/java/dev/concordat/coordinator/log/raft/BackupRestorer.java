@@ -106,15 +106,10 @@ public final class BackupRestorer {
     private boolean wasInterrupted() {
         boolean begun = Files.exists(marker)
                 || AtomicFileOutputStream.getTemporaryFile(marker.toFile()).exists();
-        return begun && !Files.exists(options.raftDir()) && !hasParticipated();
-    }
-
-    private boolean hasParticipated() {
         try {
-            Path identity = options.dataDir().resolve("node.id");
-            return Files.exists(identity) && Files.readString(identity).contains("joined=true");
-        } catch (IOException e) {
-            return true;
+            return begun && !new NodeIdentity(options).hasParticipated();
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 
