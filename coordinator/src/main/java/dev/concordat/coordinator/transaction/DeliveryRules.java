@@ -12,16 +12,8 @@ final class DeliveryRules {
 
     static Transition acknowledge(CoordinatorState state, Command.Acknowledge command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
-            return updateBranch(
-                    state,
-                    undelivered,
-                    branch.acknowledged(undelivered.decision(), state.now()),
-                    undelivered
-                            .timeline()
-                            .plus(
-                                    state.now(),
-                                    TransactionEvent.Kind.BRANCH_ACKNOWLEDGED,
-                                    branch.id().value()));
+            Branch acknowledged = branch.acknowledged(undelivered.decision(), state.now());
+            return updateWithEvent(state, undelivered, acknowledged, TransactionEvent.Kind.BRANCH_ACKNOWLEDGED);
         });
     }
 
@@ -32,16 +24,8 @@ final class DeliveryRules {
                     || branch.state() == BranchState.HAZARD) {
                 return state.unchanged(undelivered);
             }
-            return updateBranch(
-                    state,
-                    undelivered,
-                    branch.hazard(command.detail()),
-                    undelivered
-                            .timeline()
-                            .plus(
-                                    state.now(),
-                                    TransactionEvent.Kind.BRANCH_HAZARD,
-                                    branch.id().value()));
+            Branch hazard = branch.hazard(command.detail());
+            return updateWithEvent(state, undelivered, hazard, TransactionEvent.Kind.BRANCH_HAZARD);
         });
     }
 
@@ -75,6 +59,13 @@ final class DeliveryRules {
                         : state.unchanged(undelivered);
             }
         };
+    }
+
+    private static Transition updateWithEvent(
+            CoordinatorState state, Undelivered before, Branch changed, TransactionEvent.Kind kind) {
+        Timeline timeline =
+                before.timeline().plus(state.now(), kind, changed.id().value());
+        return updateBranch(state, before, changed, timeline);
     }
 
     static Transition updateBranch(CoordinatorState state, Undelivered before, Branch changed, Timeline timeline) {

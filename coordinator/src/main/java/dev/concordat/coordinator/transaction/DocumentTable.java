@@ -1,26 +1,13 @@
 package dev.concordat.coordinator.transaction;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** The {@linkplain Document documents} by key and by due time. Immutable. */
-public final class DocumentTable {
+public record DocumentTable(TreePMap<String, Document> byKey, SortedIndex<LogTime, String> byDueTime) {
 
     public static final DocumentTable EMPTY = new DocumentTable(TreePMap.empty(), SortedIndex.empty());
-
-    private final TreePMap<String, Document> byKey;
-    private final SortedIndex<LogTime, String> byDueTime;
-
-    private DocumentTable(TreePMap<String, Document> byKey, SortedIndex<LogTime, String> byDueTime) {
-        this.byKey = byKey;
-        this.byDueTime = byDueTime;
-    }
-
-    public Map<String, Document> byKey() {
-        return byKey;
-    }
 
     public @Nullable Document find(String key) {
         return byKey.get(key);
@@ -48,20 +35,5 @@ public final class DocumentTable {
         return Document.versionOf(find(write.key())) == write.expectedVersion()
                 ? with(write.key(), write.document())
                 : this;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof DocumentTable table && byKey.equals(table.byKey);
-    }
-
-    @Override
-    public int hashCode() {
-        return byKey.hashCode();
-    }
-
-    @Override
-    public String toString() {
-        return byKey.toString();
     }
 }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import dev.concordat.protocol.internal.EnumNames;
 import org.jspecify.annotations.Nullable;
 
 /** One event in a transaction's timeline, with its log time. */
@@ -8,29 +9,27 @@ public record TransactionEvent(
 
     /** The type of an event. */
     public enum Kind {
-        BEGUN("begun", true),
-        BRANCH_ENLISTED("branch-enlisted", true),
-        BRANCH_VOTED("branch-voted", true),
-        SUSPENDED("suspended", false),
-        RESUMED("resumed", false),
-        COMMIT_DECIDED("commit-decided", true),
-        ABORT_DECIDED("abort-decided", true),
-        BRANCH_ACKNOWLEDGED("branch-acknowledged", true),
-        BRANCH_HAZARD("branch-hazard", false),
-        RETRY_REQUESTED("retry-requested", false),
-        BRANCH_RESOLVED("branch-resolved", true),
-        COMPLETED("completed", true);
+        BEGUN(true),
+        BRANCH_ENLISTED(true),
+        BRANCH_VOTED(true),
+        SUSPENDED(false),
+        RESUMED(false),
+        COMMIT_DECIDED(true),
+        ABORT_DECIDED(true),
+        BRANCH_ACKNOWLEDGED(true),
+        BRANCH_HAZARD(false),
+        RETRY_REQUESTED(false),
+        BRANCH_RESOLVED(true),
+        COMPLETED(true);
 
-        private final String wireName;
         private final boolean naturallyBounded;
 
-        Kind(String wireName, boolean naturallyBounded) {
-            this.wireName = wireName;
+        Kind(boolean naturallyBounded) {
             this.naturallyBounded = naturallyBounded;
         }
 
         public String wireName() {
-            return wireName;
+            return EnumNames.wireForm(this);
         }
 
         /** Whether the protocol itself limits how often this event occurs in one transaction. */
