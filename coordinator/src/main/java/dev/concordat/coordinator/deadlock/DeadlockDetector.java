@@ -225,7 +225,7 @@ final class DeadlockDetector {
         // abort.
         if (victim.cancellingParticipant() == null
                 && !victim.edge().isForeign()
-                && state.get().nodes().level() >= FeatureLevels.neededByLocks()) {
+                && state.get().nodes().level() >= FeatureLevels.LOCKS) {
             abort(
                     victim.id(),
                     redacted.cycle(),

@@ -46,7 +46,7 @@ public final class EntryCodec {
 
     /** S18: every node that supports the entry's level must be able to read all of its content. */
     private static void requireLevel(LogEntry entry) {
-        if (!entry.joined().isEmpty() && FeatureLevels.neededByJointEntries() > entry.level()) {
+        if (!entry.joined().isEmpty() && FeatureLevels.JOINT_ENTRIES > entry.level()) {
             throw new IllegalArgumentException(
                     "a node of feature level " + entry.level() + " cannot read joint entries");
         }
@@ -95,7 +95,7 @@ public final class EntryCodec {
      * Joins several entries into one without decoding them.
      *
      * @param entries at least one encoded entry, none of which contains other entries
-     * @param level the active feature level, at least {@link FeatureLevels#neededByJointEntries()}
+     * @param level the active feature level, at least {@link FeatureLevels#JOINT_ENTRIES}
      */
     public static byte[] join(List<byte[]> entries, int level) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

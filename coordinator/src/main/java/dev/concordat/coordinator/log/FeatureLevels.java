@@ -21,17 +21,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeatureLevels {
 
+    /** The level required to write the caller's name and operator actions. */
+    public static final int OWNERS = 3;
+    /** The level required to write the trace of a decision. */
+    public static final int TRACES = 3;
+    /** The level required to write an entry that contains other entries. */
+    public static final int JOINT_ENTRIES = 4;
+    /** The level required to write operations on locks, and the abort of a deadlock's victim. */
+    public static final int LOCKS = 6;
+    /** The level required to write sagas and their steps. */
+    public static final int SAGAS = 8;
+    /** The level required to suspend and resume sagas. */
+    public static final int TURNS = 9;
+
     private static final int FIRST = 1;
     private static final int HELD_BRANCHES = 2;
     private static final int REACHABILITY = 3;
-    private static final int OWNERS = 3;
-    private static final int TRACES = 3;
-    private static final int JOINT_ENTRIES = 4;
     private static final int POLLING = 5;
-    private static final int LOCKS = 6;
-    private static final int SAGAS = 8;
     private static final int DOCUMENTS = 8;
-    private static final int TURNS = 9;
     private static final int REWIND = 9;
     private static final int NEWEST = 9;
 
@@ -57,42 +64,12 @@ public final class FeatureLevels {
         return level;
     }
 
-    /** Returns the level required to write sagas and their steps. */
-    public static int neededBySagas() {
-        return SAGAS;
-    }
-
-    /** Returns the level required to suspend and resume sagas. */
-    public static int neededByTurns() {
-        return TURNS;
-    }
-
-    /** Returns the level required to write an entry that contains other entries. */
-    public static int neededByJointEntries() {
-        return JOINT_ENTRIES;
-    }
-
-    /** Returns the level required to write the caller's name and operator actions. */
-    public static int neededByOwners() {
-        return OWNERS;
-    }
-
-    /** Returns the level required to write operations on locks, and the abort of a deadlock's victim. */
-    public static int neededByLocks() {
-        return LOCKS;
-    }
-
     private static int max(int... levels) {
         int highest = FIRST;
         for (int level : levels) {
             highest = Math.max(highest, level);
         }
         return highest;
-    }
-
-    /** Returns the level required to write the trace of a decision. */
-    public static int neededByTraces() {
-        return TRACES;
     }
 
     private static int neededBy(@Nullable TraceParent trace) {

@@ -115,7 +115,7 @@ public final class Coordinator {
 
     /** Whether every node can read the commands that suspend and resume a saga. */
     public boolean supportsTurns() {
-        return log.isLevelActive(FeatureLevels.neededByTurns());
+        return log.isLevelActive(FeatureLevels.TURNS);
     }
 
     /** Suspends a saga, which not even an operator can do for its owner. {@link #supportsTurns} must be true. */
@@ -218,7 +218,7 @@ public final class Coordinator {
         // cluster.
         String cycle = text != null
                         && text.startsWith(DEADLOCK_PREFIX)
-                        && log.applied().nodes().level() >= FeatureLevels.neededByLocks()
+                        && log.applied().nodes().level() >= FeatureLevels.LOCKS
                 ? text.substring(DEADLOCK_PREFIX.length())
                 : null;
         return log.apply(new Command.DecideAbort(
@@ -308,7 +308,7 @@ public final class Coordinator {
     }
 
     private void requireSagas() {
-        log.requireLevel("A saga", FeatureLevels.neededBySagas());
+        log.requireLevel("A saga", FeatureLevels.SAGAS);
     }
 
     public Reply deregister(ParticipantName participant, String instance) {
@@ -349,7 +349,7 @@ public final class Coordinator {
 
     /** Returns the trace, or null while some node could not read it. */
     private @Nullable TraceParent traceIfSupported(@Nullable TraceParent trace) {
-        return log.applied().nodes().level() < FeatureLevels.neededByTraces() ? null : trace;
+        return log.applied().nodes().level() < FeatureLevels.TRACES ? null : trace;
     }
 
     private void requireLevelFor(List<BranchSpec> branches) {

@@ -151,7 +151,7 @@ public final class LockService {
     }
 
     private Reply apply(long requestId, LockOperation operation) {
-        log.requireLevel("A lock", FeatureLevels.neededByLocks());
+        log.requireLevel("A lock", FeatureLevels.LOCKS);
         Command command = new Command.Locking(requestId, operation);
         return joinsLongQueue(operation) ? log.applyWithLinger(command) : log.apply(command);
     }

@@ -71,7 +71,7 @@ final class OwnerStamping {
     }
 
     private boolean isLevelTooLow() {
-        return log.applied().nodes().level() < FeatureLevels.neededByOwners();
+        return log.applied().nodes().level() < FeatureLevels.OWNERS;
     }
 
     /** A request that can be executed as an owner, as an operator, or as neither. */
@@ -105,7 +105,7 @@ final class OwnerStamping {
     }
 
     private static boolean hasOutdatedNode(ClusterNodes nodes) {
-        return nodes.nodes().values().stream().anyMatch(node -> node.level() < FeatureLevels.neededByOwners());
+        return nodes.nodes().values().stream().anyMatch(node -> node.level() < FeatureLevels.OWNERS);
     }
 
     private static void pause() {

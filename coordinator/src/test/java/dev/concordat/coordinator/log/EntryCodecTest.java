@@ -87,7 +87,7 @@ class EntryCodecTest {
     @Test
     void rejectsJointEntriesBelowTheirLevelOrNested() {
         List<byte[]> entries = List.of(EntryCodec.encode(entry(1)), EntryCodec.encode(entry(1)));
-        int level = FeatureLevels.neededByJointEntries();
+        int level = FeatureLevels.JOINT_ENTRIES;
         byte[] early = EntryCodec.join(entries, level - 1);
         byte[] nested = EntryCodec.join(List.of(entries.getFirst(), EntryCodec.join(entries, level)), level);
 

@@ -77,9 +77,8 @@ final class SimulationContext {
         this.checks = new SafetyChecks(this);
         this.network = new Network(this);
         this.locks = Math.floorMod(seed, 4) == 0 && Math.floorMod(seed, 64) > 48;
-        this.first = Math.floorMod(seed, 4) == 1
-                ? CoordinatorState.empty()
-                : atLevel(locks ? FeatureLevels.neededByLocks() : LEVEL);
+        this.first =
+                Math.floorMod(seed, 4) == 1 ? CoordinatorState.empty() : atLevel(locks ? FeatureLevels.LOCKS : LEVEL);
         this.core = Mutation.coreOf(mutation);
         this.raft = new RaftModel(this);
         this.polling = seed < 0 ? new Polling(this) : null;

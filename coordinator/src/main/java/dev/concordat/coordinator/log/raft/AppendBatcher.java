@@ -107,7 +107,7 @@ final class AppendBatcher {
 
     private CompletableFuture<RaftClientReply> enqueue(
             RaftClientAsynchronousProtocol server, RaftClientRequest request) {
-        if (level.getAsInt() < FeatureLevels.neededByJointEntries() || queue.size() >= MAX_WAITING) {
+        if (level.getAsInt() < FeatureLevels.JOINT_ENTRIES || queue.size() >= MAX_WAITING) {
             return submit(server, () -> request);
         }
         CompletableFuture<RaftClientReply> response = new CompletableFuture<>();

@@ -35,7 +35,7 @@ class AppendBatcherTest {
     private final List<RaftClientRequest> sent = new CopyOnWriteArrayList<>();
 
     private final List<CompletableFuture<RaftClientReply>> responses = new ArrayList<>();
-    private final AtomicInteger level = new AtomicInteger(FeatureLevels.neededByJointEntries());
+    private final AtomicInteger level = new AtomicInteger(FeatureLevels.JOINT_ENTRIES);
     private final AtomicBoolean others = new AtomicBoolean();
     private final AppendBatcher appends = appends(InProcessCluster.TIMEOUT);
     private long calls;
