@@ -107,7 +107,7 @@ final class LinearizableReader {
                 return null;
             }
             Thread.sleep(RETRY_INTERVAL);
-            return reply.getException();
+            return reply.getException() == null ? new IllegalStateException("the read failed") : reply.getException();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return e;

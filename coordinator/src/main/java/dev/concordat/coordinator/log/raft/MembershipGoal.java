@@ -125,7 +125,7 @@ sealed interface MembershipGoal {
         if (reachable.size() <= remaining.size() / 2) {
             if (observedFor.compareTo(RESPONSE_TIMEOUT) < 0
                     || view.leaderUptime().compareTo(RESPONSE_TIMEOUT) < 0) {
-                return new MembershipStep.Wait("too few voters are reachable " + view.leader());
+                return new MembershipStep.Wait("too few voters are reachable from " + view.leader());
             }
             return new MembershipStep.Refuse("without " + node + " only " + reachable.size() + " of " + remaining.size()
                     + " voters would be reachable, which is no majority: start the others, or first remove"

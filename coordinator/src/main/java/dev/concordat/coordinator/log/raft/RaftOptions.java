@@ -169,7 +169,7 @@ public record RaftOptions(
                 throw new IllegalArgumentException("election timeouts are positive, the shorter one first");
             }
             if (appendTimeout.compareTo(leaderTimeout) < 0) {
-                throw new IllegalArgumentException("append-timeout must be at least patience");
+                throw new IllegalArgumentException("the append timeout must be at least the leader timeout");
             }
         }
     }

@@ -18,7 +18,7 @@
  *       {@code DurableRpc} with {@code DurableAppends} ({@code DurableAppendsTest}).
  *   <li>A deposed leader serves reads if an earlier read confirmed the same commit index. The workaround is a
  *       replacement {@code ReadIndexHeartbeats} ({@code ReadIndexHeartbeatsTest}).
- *   <li>A new leader serves reads without confirming its leadership. {@code Reading} rejects them until it has applied
+ *   <li>A new leader serves reads without confirming its leadership. {@code LinearizableReader} rejects them until it has applied
  *       an entry of its term ({@code UnreadyLeaderTest}).
  *   <li>A heartbeat without a previous entry lets a follower commit a stale entry 0 after a cold start with several
  *       terms; it then rejects all entries. The workaround is {@code VerifiedCommit} ({@code VerifiedCommitTest},
