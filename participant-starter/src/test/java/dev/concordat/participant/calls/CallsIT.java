@@ -350,6 +350,7 @@ class CallsIT {
                     };
             HttpClientSettings noRedirects = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             return RestClient.builder()
+                    .bufferContent((address, method) -> kind.equals("buffered"))
                     .requestFactory(
                             new NonRedirectingRequestFactory(builder.build(), () -> builder.build(noRedirects), true))
                     .requestInterceptor(travel.bean(BranchPropagationInterceptor.class))
@@ -357,7 +358,7 @@ class CallsIT {
         }
 
         @ParameterizedTest
-        @ValueSource(strings = {"jdk", "reactor", "simple", "http-components"})
+        @ValueSource(strings = {"jdk", "reactor", "simple", "http-components", "buffered"})
         void losesNoVoteAfterAPost(String kind) throws Exception {
             RestClient client = client(kind);
             journeys.run(() -> assertThat(client.post()

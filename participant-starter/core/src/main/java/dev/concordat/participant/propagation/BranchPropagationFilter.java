@@ -96,10 +96,16 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         return chain.stream().anyMatch(filter::isInstance);
     }
 
+    /** Also observes the requests of later filters if this one was added first, without {@link #customize}. */
+    @Override
+    public ExchangeFilterFunction andThen(ExchangeFilterFunction after) {
+        return new InnermostFilter(ExchangeFilterFunction.super.andThen(after));
+    }
+
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         return Mono.deferContextual(context -> {
-            boolean inAnotherCall = context.hasKey(InnermostFilter.class);
+            boolean inAnotherCall = context.hasKey(InnermostFilter.KEY);
             if (inAnotherCall && request.headers().getFirst(TransactionHeader.NAME) != null) {
                 // The application has added this filter again.
                 return next.exchange(request);
@@ -109,9 +115,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
             Mono<ClientResponse> response =
                     WatchedClientResponse.of(exchange(scope(request, context), whole, request, next, 0), whole);
             // A call that a filter makes through another client is none of its own client's requests.
-            return inAnotherCall
-                    ? response.contextWrite(inherited -> inherited.delete(InnermostFilter.class))
-                    : response;
+            return inAnotherCall ? response.contextWrite(inherited -> inherited.delete(InnermostFilter.KEY)) : response;
         });
     }
 
@@ -158,10 +162,14 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         InnerRequests inner = new InnerRequests(calls, call, request.url(), header);
         ExchangeFilterFunction innermost = (sent, end) -> exchangeInner(inner, whole, sent, end);
         NonRedirectingConnector.CallMarker redirectState = new NonRedirectingConnector.CallMarker();
-        return send(call, header, whole, request, next)
+        ExchangeFunction below = sent -> next.exchange(ClientRequest.from(sent)
+                        .attribute(InnermostFilter.KEY, innermost)
+                        .build())
+                .doOnNext(response -> inner.onReturn());
+        return send(call, header, whole, request, call.isEnlisted() ? below : next)
                 .contextWrite(context -> call.isEnlisted()
                         ? context.put(NonRedirectingConnector.CallMarker.class, redirectState)
-                                .put(InnermostFilter.class, innermost)
+                                .put(InnermostFilter.KEY, innermost)
                         : context)
                 .doOnNext(response -> {
                     if (!inner.isUsed()) {
@@ -185,11 +193,9 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         String method = request.method().name();
         return inner.open(method, request.url(), request.headers().getFirst(TransactionHeader.NAME))
                 .map(call -> send(call, call.header(), whole, request, end)
-                        .doOnNext(response -> whole.checkRepeat(call, method, request.url(), request::body)))
-                .orElseGet(() -> end.exchange(
-                        calls.isExcluded(request.url())
-                                ? withoutHeaders(request).build()
-                                : request));
+                        .doOnNext(response ->
+                                whole.checkRepeat(call, method, inner.addressForRepeats(request.url()), request::body)))
+                .orElseGet(() -> end.exchange(withoutHeaders(request).build()));
     }
 
     private static Mono<ClientResponse> send(

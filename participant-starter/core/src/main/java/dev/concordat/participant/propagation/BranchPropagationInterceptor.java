@@ -65,23 +65,27 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
         byte[] content = body;
         for (int hops = 0; ; hops++) {
             URI address = address(request, hop);
-            Optional<OutgoingCall> opened = calls.open(
-                    BranchScope.current().orElse(null),
-                    hop.getMethod().name(),
-                    address,
-                    hop.getHeaders().getFirst(TransactionHeader.NAME));
+            BranchScope scope = BranchScope.current().orElse(null);
+            String header = hop.getHeaders().getFirst(TransactionHeader.NAME);
+            Optional<OutgoingCall> opened = calls.open(scope, hop.getMethod().name(), address, header);
             if (hops > 0) {
                 InterceptorChain.rewindTo(this, 1, execution);
             }
-            if (opened.isEmpty()) {
-                return execution.execute(hop, content);
-            }
             ClientHttpResponse response;
             try {
+                if (opened.isEmpty()) {
+                    if (scope != null && header != null && !OutgoingCalls.isOpen(scope, header)) {
+                        // The host is excluded, and an outer interceptor has kept the header of an earlier request.
+                        PortableHeaders.removeIf(hop.getHeaders(), OutgoingCall::isRequestHeader);
+                    }
+                    return execution.execute(hop, content);
+                }
                 response = exchangeThroughInterceptors(opened.get(), whole, address, hop, content, execution);
             } finally {
                 // An outer interceptor may retry.
-                InterceptorChain.rewindTo(this, 0, execution);
+                if (scope != null) {
+                    InterceptorChain.rewindTo(this, 0, execution);
+                }
             }
             Optional<Redirect> redirect = hops < Redirect.MAX_HOPS ? redirect(hop, response) : Optional.empty();
             if (redirect.isEmpty()) {
@@ -116,34 +120,38 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
                 ? InterceptorChain.below(this, request, execution).orElse(null)
                 : null;
         if (chain == null) {
-            return exchangeOnce(call, whole, request, body, execution);
+            return exchangeOnce(call, whole, request.getURI(), request, body, execution);
         }
         String header = call.header();
         InnerRequests inner = new InnerRequests(calls, call, address, header);
         whole.add(call);
-        return exchange(call, header, request, body, chain.endingWith((sent, content, end) -> {
+        ClientHttpRequestExecution below = chain.endingWith((sent, content, end) -> {
             Optional<OutgoingCall> opened = inner.open(
                     sent.getMethod().name(), sent.getURI(), sent.getHeaders().getFirst(TransactionHeader.NAME));
             if (opened.isPresent()) {
-                return exchangeOnce(opened.get(), whole, sent, content, end);
+                return exchangeOnce(opened.get(), whole, inner.addressForRepeats(sent.getURI()), sent, content, end);
             }
-            if (calls.isExcluded(sent.getURI())) {
-                PortableHeaders.removeIf(sent.getHeaders(), OutgoingCall::isRequestHeader);
-            }
+            PortableHeaders.removeIf(sent.getHeaders(), OutgoingCall::isRequestHeader);
             return end.execute(sent, content);
-        }));
+        });
+        return exchange(call, header, request, body, (sent, content) -> {
+            ClientHttpResponse response = below.execute(sent, content);
+            inner.onReturn();
+            return response;
+        });
     }
 
     private static ClientHttpResponse exchangeOnce(
             OutgoingCall call,
             ApplicationCall whole,
+            URI address,
             HttpRequest request,
             byte[] body,
             ClientHttpRequestExecution execution)
             throws IOException {
         whole.add(call);
         ClientHttpResponse response = exchange(call, call.header(), request, body, execution);
-        whole.checkRepeat(call, request.getMethod().name(), request.getURI(), () -> ByteBuffer.wrap(body));
+        whole.checkRepeat(call, request.getMethod().name(), address, () -> ByteBuffer.wrap(body));
         return response;
     }
 
@@ -172,12 +180,12 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     }
 
     private static Optional<Redirect> redirect(HttpRequest request, ClientHttpResponse response) throws IOException {
-        return response instanceof DeferredResponse deferred && deferred.followRedirects()
+        return DeferredResponse.isRedirectToFollow(response)
                 ? Redirect.of(
                         request.getMethod().name(),
                         request.getURI(),
-                        deferred.getStatusCode().value(),
-                        deferred.getHeaders().getFirst(HttpHeaders.LOCATION))
+                        response.getStatusCode().value(),
+                        response.getHeaders().getFirst(HttpHeaders.LOCATION))
                 : Optional.empty();
     }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
     private final List<AttemptTracer> attempts = new ArrayList<>();
     private @Nullable BranchRefusedException refusal;
     private boolean closed;
+    private final AtomicInteger clientCalls = new AtomicInteger();
 
     /** {@code opener} opens the attempts after the first. */
     GrpcAttempts(LenientCall first, Supplier<LenientCall> opener) {
@@ -42,6 +44,9 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+        if (info.getPreviousAttempts() == 0 && !info.isTransparentRetry()) {
+            clientCalls.incrementAndGet();
+        }
         return new AttemptTracer(info.isTransparentRetry());
     }
 
@@ -103,6 +108,10 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
             boolean won = winner.equals(Optional.of(attemptTracer));
             if (winner.isPresent() && !won && (received == null || isFromProxy(own, received))) {
                 attemptTracer.call.abandon();
+            } else if (received != null && own.isOk() && !won && clientCalls.get() > 1) {
+                // No hedge, but another call of an inner interceptor. It may be a repeat or further work.
+                respond(attemptTracer.call, GrpcMapping.httpStatus(own), false, received);
+                attemptTracer.call.call().onDiscarded("an interceptor made a further call; add it outside the channel");
             } else if (received != null) {
                 boolean discarded = own.isOk() && !(status.isOk() && won);
                 respond(

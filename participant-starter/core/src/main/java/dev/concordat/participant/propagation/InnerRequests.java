@@ -13,17 +13,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that the application's interceptors send below the starter's, for one enlisted call. The call sees only
- * the response that they return, so every further request needs its own branch, or its vote would be lost. Thread-safe.
+ * the response that they return. Its branch therefore belongs to the first request, and to its retries until a participant
+ * responds; the fence lets one of those commit. Every other request gets its own branch. Thread-safe.
  */
 final class InnerRequests {
+
+    private static final int FIRST_SERVER_ERROR = 500;
 
     private final OutgoingCalls calls;
     private final OutgoingCall outer;
     private final URI outerAddress;
     private final String outerHeader;
-    private @Nullable URI firstTarget;
-    private boolean branchTaken;
-    private volatile boolean voted;
+
+    /** The last request in the outer call's branch; null if none may have reached a participant. */
+    private @Nullable Attempt last;
+
+    private boolean used;
+    private boolean voted;
+    private boolean hasOtherRequests;
 
     InnerRequests(OutgoingCalls calls, OutgoingCall outer, URI outerAddress, String outerHeader) {
         this.calls = calls;
@@ -32,39 +39,68 @@ final class InnerRequests {
         this.outerHeader = outerHeader;
     }
 
-    /** Opens the exchange of a request that has passed all interceptors, as {@link OutgoingCalls#open} does. */
+    /** Opens the exchange of a request that has passed all interceptors. Returns empty for an excluded host. */
     synchronized Optional<OutgoingCall> open(String method, URI target, @Nullable String header) {
-        URI first = Objects.requireNonNullElse(firstTarget, target);
-        boolean copied = outerHeader.equals(header);
-        if (copied && !branchTaken) {
-            branchTaken = true;
-            firstTarget = first;
-            return Optional.of(new Attempt(target));
+        used = true;
+        Attempt earlier = last;
+        if (earlier == null
+                ? outerHeader.equals(header) || calls.isListed(target)
+                : !voted && earlier.isRepeatedBy(method, target)) {
+            calls.checkSharedBranch(outer.scope(), outerHeader, method, target, false);
+            last = new Attempt(method, target, earlier != null);
+            return Optional.of(last);
         }
+        hasOtherRequests = true;
         // Below a load balancer, the address is that of an instance of the listed service.
-        boolean sameService = firstTarget != null
-                && (Objects.equals(target.getRawAuthority(), first.getRawAuthority())
-                        || Objects.equals(target.getRawPath(), first.getRawPath()));
-        URI address = sameService && calls.isUnlisted(target) ? outerAddress : target;
-        return calls.open(outer.scope(), method, address, copied ? null : header);
+        boolean sameService = earlier != null
+                && (Objects.equals(target.getRawAuthority(), earlier.target.getRawAuthority())
+                        || Objects.equals(target.getRawPath(), earlier.target.getRawPath()));
+        return calls.open(outer.scope(), method, sameService && calls.isUnlisted(target) ? outerAddress : target, null);
+    }
+
+    /** Returns the address by which repeats are recognized. It omits the host, because a retry may go to another instance. */
+    URI addressForRepeats(URI target) {
+        String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
+        return URI.create(
+                outerAddress.getScheme() + "://" + outerAddress.getRawAuthority() + target.getRawPath() + query);
     }
 
     /** Whether any request has arrived here, so that the outer call may stand for another request than its own. */
     synchronized boolean isUsed() {
-        return firstTarget != null;
+        return used;
     }
 
-    private synchronized void releaseBranch() {
-        branchTaken = voted;
+    /** Call this when the interceptors return a response, which may not be that of the outer call's branch. */
+    synchronized void onReturn() {
+        if (voted || !hasOtherRequests) {
+            return;
+        }
+        if (last == null) {
+            outer.abandon();
+        } else {
+            outer.onNoResponse("an interceptor continued with another request");
+        }
     }
 
-    /** A request in the outer call's branch. If no participant responds, a retry reuses the branch, and the fence lets one commit. */
+    /** A request in the outer call's branch. */
     final class Attempt implements OutgoingCall {
 
+        private final String method;
         private final URI target;
+        private final boolean isRetry;
+        private volatile boolean ended;
 
-        Attempt(URI target) {
+        Attempt(String method, URI target, boolean isRetry) {
+            this.method = method;
             this.target = target;
+            this.isRetry = isRetry;
+        }
+
+        /** While this one is in flight, only an equal read is a repeat, as in hedging. */
+        boolean isRepeatedBy(String nextMethod, URI next) {
+            return method.equals(nextMethod)
+                    && Objects.equals(target.getRawPath(), next.getRawPath())
+                    && (ended || (method.equals("GET") && Objects.equals(target.getRawQuery(), next.getRawQuery())));
         }
 
         @Override
@@ -86,17 +122,20 @@ final class InnerRequests {
         public void onResponse(int status, Function<String, @Nullable List<String>> headers) {
             List<String> branches = headers.apply(BranchesHeader.NAME);
             boolean mustVote = status / 100 == 2 && calls.isListed(target);
-            if (!mustVote && (branches == null || branches.isEmpty())) {
-                releaseBranch();
-            } else {
-                voted = true;
-                outer.onResponse(status, headers);
+            synchronized (InnerRequests.this) {
+                ended = true;
+                if (mustVote || (branches != null && !branches.isEmpty())) {
+                    voted = true;
+                    outer.onResponse(status, headers);
+                } else if (status < FIRST_SERVER_ERROR && !voted && !isRetry) {
+                    last = null;
+                }
             }
         }
 
         @Override
         public void onNoResponse(String problem) {
-            releaseBranch();
+            ended = true;
         }
 
         @Override

@@ -131,6 +131,9 @@ public final class OutgoingCalls implements EnvironmentAware {
     Optional<OutgoingCall> open(
             @Nullable BranchScope scope, String method, URI address, @Nullable String existingHeader) {
         Optional<OutgoingCall> opened = open(scope, address, existingHeader);
+        if (scope != null && existingHeader != null && opened.isEmpty() && isOpen(scope, existingHeader)) {
+            checkSharedBranch(scope, existingHeader, method, address, !SAFE_METHODS.contains(method));
+        }
         if (isStrict() && opened.isPresent() && !SAFE_METHODS.contains(method) && isUnlisted(address)) {
             throw reject(
                     opened.get().scope(),
@@ -140,6 +143,30 @@ public final class OutgoingCalls implements EnvironmentAware {
                             + " concordat.propagation.excluded-hosts");
         }
         return opened;
+    }
+
+    /**
+     * Checks a request with the header of an open call, as a lower client sends it. That call receives one response, so the
+     * vote of an earlier, different request is lost.
+     *
+     * @param mayHideVote whether this request may write without the call seeing its response
+     */
+    void checkSharedBranch(BranchScope scope, String header, String method, URI address, boolean mayHideVote) {
+        BranchId branch = TransactionHeader.parse(header).branch();
+        if (scope.branches().calls().followsAnotherWrite(branch, method + " " + address.getRawPath(), mayHideVote)) {
+            String remedy =
+                    "Add the interceptor to the client that the application calls, and copy no Concordat header";
+            strictMode.warnOrFail(
+                    () -> LOG.warn(
+                            "Two requests share the branch of one call, so the first one's writes are rolled back. "
+                                    + remedy + ", target={}",
+                            CallTarget.of(address)),
+                    () -> reject(
+                            scope,
+                            "lost-call",
+                            "the request to " + CallTarget.of(address) + " has the branch of an earlier request, whose"
+                                    + " writes would be rolled back. " + remedy));
+        }
     }
 
     /** Marks the whole transaction rollback-only, and returns the exception to throw. */
@@ -220,7 +247,7 @@ public final class OutgoingCalls implements EnvironmentAware {
      * Returns whether the header belongs to a call that this scope has opened. A header that was copied from the
      * incoming request does not, and its votes would be lost.
      */
-    private static boolean isOpen(BranchScope scope, @Nullable String existingHeader) {
+    static boolean isOpen(BranchScope scope, @Nullable String existingHeader) {
         if (existingHeader == null) {
             return false;
         }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
 import dev.concordat.protocol.TransactionHeader;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,11 +19,14 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.support.HttpRequestWrapper;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
+import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.ExchangeFunctions;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -35,6 +40,7 @@ class InnerRequestsTest {
         REST_CLIENT_WITH_THE_INTERCEPTOR_TWICE,
         WEB_CLIENT,
         WEB_CLIENT_WITH_THE_FILTER_TWICE,
+        WEB_CLIENT_THAT_IS_NOT_CUSTOMIZED,
         WEB_CLIENT_BEAN_WITH_A_NEW_FIRST_FILTER
     }
 
@@ -84,9 +90,75 @@ class InnerRequestsTest {
     void aRetryKeepsTheBranchIfNoParticipantHasResponded(Client client) {
         server.dropNext.set(true);
 
-        call(client, server.url("/ok"), server.url("/plain/error"), server.url("/ok"));
+        call(client, server.url("/ok"), server.url("/ok"));
 
         assertThat(transaction.committed()).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anotherRequestAfterALostResponseAborts(Client client) {
+        server.dropNext.set(true);
+
+        call(client, server.url("/ok"), server.url("/status"));
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anotherRequestAfterAProxysErrorAborts(Client client) {
+        call(client, server.url("/plain/error"), server.url("/status"));
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriteThatIsRepeatedAtAnotherInstanceAborts(Client client) {
+        try (ScriptedParticipant other = new ScriptedParticipant()) {
+            call(client, server.url("/ok"), other.url("/ok"));
+        }
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @Test
+    void aHedgedReadSharesItsBranch() {
+        AtomicInteger sent = new AtomicInteger();
+        ExchangeFunction network = ExchangeFunctions.create(new JdkClientHttpConnector());
+        WebClient client = webClient()
+                .exchangeFunction(request -> sent.incrementAndGet() == 1 ? Mono.never() : network.exchange(request))
+                .filter((request, next) -> Mono.firstWithValue(next.exchange(request), next.exchange(request)))
+                .build();
+
+        client.get().uri(called).retrieve().toBodilessEntity().block();
+
+        assertThat(transaction.committed()).containsExactly("1");
+    }
+
+    @Test
+    void aFiltersRequestOutsideReactorsContextHasItsOwnBranch() {
+        post(webClient().filter((request, next) -> Mono.fromFuture(next.exchange(to(server.url("/audit"), request))
+                        .flatMap(ClientResponse::releaseBody)
+                        .toFuture())
+                .then(next.exchange(request))));
+
+        assertThat(transaction.committed()).containsExactly("1", "2");
+    }
+
+    @Test
+    void strictModeRejectsASecondRequestOfALowerClient() {
+        calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+        String header = calls.open(URI.create(called), null).orElseThrow().header();
+
+        assertThat(calls.open(transaction.scope, "POST", URI.create(called), header))
+                .isEmpty();
+        assertThat(calls.open(transaction.scope, "POST", URI.create(called), header))
+                .isEmpty();
+        assertThatThrownBy(() -> calls.open(transaction.scope, "GET", URI.create(server.url("/status")), header))
+                .hasMessageContaining("has the branch of an earlier request");
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @ParameterizedTest
@@ -190,6 +262,11 @@ class InnerRequestsTest {
             case WEB_CLIENT -> post(webClient().filter(filter));
             case WEB_CLIENT_WITH_THE_FILTER_TWICE ->
                 post(webClient().filter(filter).filter(new BranchPropagationFilter(calls)));
+            case WEB_CLIENT_THAT_IS_NOT_CUSTOMIZED ->
+                post(WebClient.builder()
+                        .clientConnector(new JdkClientHttpConnector())
+                        .filter(new BranchPropagationFilter(calls))
+                        .filter(filter));
             case WEB_CLIENT_BEAN_WITH_A_NEW_FIRST_FILTER ->
                 post(((WebClient.Builder) new WebClientBeanPostProcessor(() -> new BranchPropagationFilter(calls))
                                 .postProcessAfterInitialization(webClient(), "builder"))

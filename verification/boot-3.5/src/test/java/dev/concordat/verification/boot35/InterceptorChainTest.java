@@ -71,6 +71,22 @@ class InterceptorChainTest {
     }
 
     @Test
+    void aRequestAfterOneToAnExcludedHostParticipates() {
+        BranchPropagationInterceptor excluding =
+                new BranchPropagationInterceptor(new PropagationHosts(List.of("hotel"), List.of("tokens")));
+        ClientHttpRequestInterceptor tokenFirst = (request, body, execution) -> {
+            execution
+                    .execute(new MockClientHttpRequest(HttpMethod.POST, URI.create("http://tokens/new")), body)
+                    .close();
+            return execution.execute(request, body);
+        };
+
+        post("/rooms", tokenFirst, excluding);
+
+        assertThat(committedBranches()).containsExactly("1");
+    }
+
+    @Test
     void eachHopOfARedirectPassesTheInnerInterceptors() {
         List<String> seen = new ArrayList<>();
         ClientHttpRequestInterceptor recorder = (request, body, execution) -> {
@@ -123,6 +139,9 @@ class InterceptorChainTest {
         return new MockClientHttpRequest(method, address) {
             @Override
             protected ClientHttpResponse executeInternal() {
+                if (address.getHost().equals("tokens")) {
+                    return new MockClientHttpResponse();
+                }
                 TransactionHeader header = TransactionHeader.parse(
                         Objects.requireNonNull(getHeaders().getFirst(TransactionHeader.NAME)));
                 MockClientHttpResponse response = new MockClientHttpResponse(

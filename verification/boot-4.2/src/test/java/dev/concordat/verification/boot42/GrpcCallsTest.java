@@ -198,6 +198,13 @@ class GrpcCallsTest {
     }
 
     @Test
+    void aFurtherCallOfAnInnerInterceptorAfterAWriteAborts() throws IOException {
+        call(below(participant(), OuterInterceptor.REPEATS), "");
+
+        assertAborts("lost-call");
+    }
+
+    @Test
     void anOuterInterceptorMayRepeatAFailedCall() throws IOException {
         AtomicBoolean first = new AtomicBoolean(true);
         Channel failingOnce = below(serve(participant("i-0", "i-0"), (request, response) -> {

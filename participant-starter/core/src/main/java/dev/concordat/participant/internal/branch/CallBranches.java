@@ -10,6 +10,7 @@ import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ public final class CallBranches {
     private final AbortCauses causes;
     private final boolean toleratesLostCalls;
     private final List<BranchId> withUnnamedBranches = new ArrayList<>();
+    private final Map<BranchId, String> unobservedWrites = new LinkedHashMap<>();
     private int workCount;
     private boolean mayHaveUnnamedBranches;
 
@@ -55,6 +57,14 @@ public final class CallBranches {
     public boolean isOpen(BranchId branch) {
         synchronized (registry) {
             return lifecycle.isOpenCall(branch);
+        }
+    }
+
+    /** Returns whether a different request may have written in this branch, and remembers this one if it may. */
+    public boolean followsAnotherWrite(BranchId branch, String request, boolean mayWrite) {
+        synchronized (registry) {
+            String earlier = mayWrite ? unobservedWrites.put(branch, request) : unobservedWrites.get(branch);
+            return earlier != null && !earlier.equals(request);
         }
     }
 

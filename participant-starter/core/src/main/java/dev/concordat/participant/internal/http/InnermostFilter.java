@@ -8,10 +8,13 @@ import org.springframework.web.reactive.function.client.ExchangeFunction;
 import reactor.core.publisher.Mono;
 
 /**
- * Runs the filter that Reactor's context holds under this class below all others, including those that the application adds
- * later. It must be a client's first filter: {@code WebClient} then appends the others with {@link #andThen}.
+ * Runs a call's own filter below all others, including those that the application adds later. It finds that filter under
+ * {@link #KEY} in the request's attributes, or for a request that was built anew, in Reactor's context.
+ * It must be a client's first filter: {@code WebClient} then appends the others with {@link #andThen}.
  */
 public record InnermostFilter(ExchangeFilterFunction outer) implements ExchangeFilterFunction {
+
+    public static final String KEY = InnermostFilter.class.getName();
 
     private static final InnermostFilter FIRST = new InnermostFilter((request, next) -> next.exchange(request));
 
@@ -31,7 +34,8 @@ public record InnermostFilter(ExchangeFilterFunction outer) implements ExchangeF
         return outer.filter(
                 request,
                 sent -> Mono.deferContextual(context ->
-                        context.getOrDefault(InnermostFilter.class, null) instanceof ExchangeFilterFunction innermost
+                        sent.attribute(KEY).or(() -> context.getOrEmpty(KEY)).orElse(null)
+                                        instanceof ExchangeFilterFunction innermost
                                 ? innermost.filter(sent, next)
                                 : next.exchange(sent)));
     }
