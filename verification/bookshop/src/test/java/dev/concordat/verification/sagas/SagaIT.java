@@ -75,6 +75,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.http.MediaType;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
@@ -557,22 +559,22 @@ class SagaIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void proxyThatDropsTheHeaderOrItsSagaParametersAbortsTheSaga(boolean wholeHeader) {
+        ClientHttpRequestInterceptor proxy = (request, body, next) -> {
+            String header = Objects.requireNonNull(request.getHeaders().remove(TransactionHeader.NAME))
+                    .getFirst();
+            if (!wholeHeader) {
+                request.getHeaders()
+                        .set(
+                                TransactionHeader.NAME,
+                                TransactionHeader.parse(header).withSaga(false).format());
+            }
+            return next.execute(request, body);
+        };
+        // The proxy is below the client, because the starter restores a header that the client's interceptors change.
         RestClient proxied = RestClient.builder()
-                .requestFactory(new SimpleClientHttpRequestFactory())
+                .requestFactory(
+                        new InterceptingClientHttpRequestFactory(new SimpleClientHttpRequestFactory(), List.of(proxy)))
                 .requestInterceptor(AGENCY.getBean(BranchPropagationInterceptor.class))
-                .requestInterceptor((request, body, next) -> {
-                    String header = Objects.requireNonNull(request.getHeaders().remove(TransactionHeader.NAME))
-                            .getFirst();
-                    if (!wholeHeader) {
-                        request.getHeaders()
-                                .set(
-                                        TransactionHeader.NAME,
-                                        TransactionHeader.parse(header)
-                                                .withSaga(false)
-                                                .format());
-                    }
-                    return next.execute(request, body);
-                })
                 .build();
 
         assertThatThrownBy(() -> global.execute(SAGA.withTimeout(Duration.ofDays(1)), saga -> {

@@ -28,7 +28,7 @@ final class AbortCauses {
         }
     }
 
-    /** Aborts a saga if the branch list of an error response has a try that may be in effect. */
+    /** Aborts a saga if the branch list of a failed call has a try that may be in effect. */
     void addIfTryRemains(BranchesHeader failure) {
         failure.branches().stream()
                 .filter(entry -> entry.vote() != Vote.READ_ONLY && StepIds.isTry(entry.branch()))

@@ -148,6 +148,9 @@ public final class CallBranches {
                     branches.put(entry.branch(), new LeftOut(entry.participant()));
                 }
             }
+            if (toleratesLostCalls) {
+                causes.addIfTryRemains(header);
+            }
             if (!toleratesLostCalls
                     || header.branches().stream()
                             .anyMatch(entry -> entry.vote() == null || StepIds.isStep(entry.branch()))) {
