@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
     /** Failure listeners by directory. Ratis creates these streams itself, and continues when one fails. */
     private static final Map<Path, BiConsumer<Path, IOException>> FAILURES = new ConcurrentHashMap<>();
 
+    /** Ratis may write the members on two threads at once, and those must not share a temporary file. */
+    private static final Set<Path> TEMPORARIES_IN_USE = ConcurrentHashMap.newKeySet();
+
     private final FileOutputStream file;
     private final Path target;
     private final Path temporary;
@@ -37,7 +41,7 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
     private boolean closed;
 
     public AtomicFileOutputStream(File target) throws IOException {
-        this(target, getTemporaryFile(target));
+        this(target, claimTemporaryFile(target));
     }
 
     public AtomicFileOutputStream(File target, File temporary) throws IOException {
@@ -66,10 +70,19 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         FAILURES.remove(directory.toAbsolutePath().normalize(), listener);
     }
 
+    private static File claimTemporaryFile(File target) {
+        File temporary = getTemporaryFile(target);
+        for (int i = 2; !TEMPORARIES_IN_USE.add(temporary.toPath().toAbsolutePath()); i++) {
+            temporary = getTemporaryFile(new File(target + "." + i));
+        }
+        return temporary;
+    }
+
     private static FileOutputStream open(File target, File temporary) throws IOException {
         try {
             return new FileOutputStream(temporary);
         } catch (IOException e) {
+            TEMPORARIES_IN_USE.remove(temporary.toPath().toAbsolutePath());
             tell(target.toPath(), e);
             throw e;
         }
@@ -118,6 +131,8 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         } catch (IOException e) {
             tell(target, e);
             throw e;
+        } finally {
+            TEMPORARIES_IN_USE.remove(temporary);
         }
     }
 
@@ -151,6 +166,8 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
             discard(unused);
         } catch (IOException e) {
             unused.addSuppressed(e);
+        } finally {
+            TEMPORARIES_IN_USE.remove(temporary);
         }
     }
 

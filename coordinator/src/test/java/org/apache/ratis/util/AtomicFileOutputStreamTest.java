@@ -51,6 +51,23 @@ class AtomicFileOutputStreamTest {
     }
 
     @Test
+    void overlappingStreamsEachReplaceTheWholeFile() throws IOException {
+        Path file = directory.resolve("raft-meta.conf");
+
+        try (AtomicFileOutputStream first = new AtomicFileOutputStream(file.toFile())) {
+            first.write("first".getBytes(StandardCharsets.UTF_8));
+            try (AtomicFileOutputStream second = new AtomicFileOutputStream(file.toFile())) {
+                second.write("the second".getBytes(StandardCharsets.UTF_8));
+            }
+            assertThat(file).hasContent("the second");
+        }
+
+        assertThat(file).hasContent("first");
+        assertThat(directory).isDirectoryNotContaining("glob:**.tmp");
+        assertThat(reported).isEmpty();
+    }
+
+    @Test
     void failedWriteKeepsTheOldFileAndIsReported() throws IOException {
         Path file = Files.writeString(directory.resolve("raft-meta"), "old");
 

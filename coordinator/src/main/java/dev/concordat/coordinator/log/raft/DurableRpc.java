@@ -10,6 +10,8 @@ import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.rpc.RpcFactory;
@@ -23,8 +25,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * A Ratis RPC type that routes the gRPC services through {@link DurableAppends} and {@link AppendBatcher}, and rejects
- * reads on a leader that is not ready. Ratis instantiates it by class name.
+ * A Ratis RPC type that routes the gRPC services through {@link DurableAppends} and {@link AppendBatcher}, rejects
+ * reads on a leader that is not ready, and ignores a deposed leader's members. Ratis instantiates it by class name.
  */
 final class DurableRpc implements RpcType {
 
@@ -75,6 +77,9 @@ final class DurableRpc implements RpcType {
                     if (method.getName().equals("submitClientRequestAsync")) {
                         return batcher.append(server, (RaftClientRequest) arguments[0]);
                     }
+                    if (method.getName().equals("installSnapshot")) {
+                        return installSnapshot(server, (InstallSnapshotRequestProto) arguments[0]);
+                    }
                     if (method.getName().equals("readIndexAsync")
                             && isUnreadyLeader(server, (ReadIndexRequestProto) arguments[0])) {
                         return CompletableFuture.failedFuture(new IOException("the leader is not ready yet"));
@@ -85,6 +90,19 @@ final class DurableRpc implements RpcType {
                         throw e.getCause();
                     }
                 });
+    }
+
+    /** Ratis rejects the snapshot of a deposed leader, but would still adopt the members that come with it. */
+    private static InstallSnapshotReplyProto installSnapshot(RaftServer server, InstallSnapshotRequestProto request)
+            throws IOException {
+        RaftServer.Division division = server.getDivision(
+                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+        return server.installSnapshot(
+                request.getLeaderTerm() < division.getInfo().getCurrentTerm()
+                        ? request.toBuilder()
+                                .clearLastRaftConfigurationLogEntryProto()
+                                .build()
+                        : request);
     }
 
     private static boolean isUnreadyLeader(RaftServer server, ReadIndexRequestProto request) throws IOException {

@@ -8,6 +8,8 @@
  *   <li>The directory is not synced after the vote file is renamed, and a failed write replaces the vote with an empty
  *       file. The workaround is a replacement {@code AtomicFileOutputStream} ({@code AtomicFileOutputStreamTest},
  *       {@code PowerCutIT}).
+ *   <li>A follower adopts the members from a snapshot that it rejects, and writes them while it applies a new leader's.
+ *       The workaround is {@code DurableRpc}, with a temporary file per stream ({@code DeposedLeaderSnapshotTest}).
  *   <li>New log segments and installed snapshots are not synced with their directory. The workaround is
  *       {@code StorageGuard} with {@code SnapshotFiles} ({@code StorageGuardTest}).
  *   <li>A gap between snapshot and log is accepted, and nothing is applied afterwards. {@code LogGapCheck} rejects the
