@@ -12,6 +12,7 @@ import dev.concordat.verification.services.plan.Service;
 import dev.concordat.verification.services.plan.Service.Client;
 import dev.concordat.verification.services.plan.Service.Setting;
 import dev.concordat.verification.support.Database;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -80,6 +81,15 @@ final class Instance implements AutoCloseable {
         return service.client() == Client.GRPC
                 ? context.getBean(GrpcEndpoints.class).port()
                 : httpPort();
+    }
+
+    /** With auto-commit off, Hibernate's startup queries begin a transaction that Agroal leaves open. */
+    void endStartupTransaction() throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            if (!connection.getAutoCommit()) {
+                connection.rollback();
+            }
+        }
     }
 
     void assertPoolUnchanged(String after) throws SQLException {

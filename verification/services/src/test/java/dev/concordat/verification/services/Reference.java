@@ -20,6 +20,7 @@ final class Reference {
         tables = resources.add(new Tables(service.server()));
         instance = resources.add(
                 new Instance(service, surroundings, tables, tables.database, 3, "concordat.enabled=false"));
+        instance.endStartupTransaction();
         sender = resources.add(new Sender(surroundings));
         surroundings.setCalleePort(instance.port());
     }
