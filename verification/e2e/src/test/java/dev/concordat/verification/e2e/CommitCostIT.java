@@ -23,7 +23,7 @@ class CommitCostIT {
 
     @Test
     void transferNeedsOneCoordinatorRequestAndOnePreparePerBranch(Sample sample) {
-        // A slow commit is hedged, or is followed by a check of its completion, so the first cheap transfer counts.
+        // On a busy machine, a slow commit causes a second request, so several transfers are tried.
         List<String> requests = requestsOfTransfer(sample, "counted-1");
         for (int i = 2; i <= MAX_TRANSFERS && requests.size() > 1; i++) {
             requests = requestsOfTransfer(sample, "counted-" + i);
