@@ -116,7 +116,11 @@ final class Watchdog implements AutoCloseable {
     private StallDetector.Sample sample() {
         RaftLog log = division.getRaftLog();
         DivisionInfo info = division.getInfo();
-        boolean open = info.isAlive();
+        boolean open;
+        // Ratis holds this lock while it writes a term, a vote or a received snapshot, none of which has an index.
+        synchronized (division) {
+            open = info.isAlive();
+        }
         long applied = info.getLastAppliedIndex();
         long highestCommit = division.getCommitInfos().stream()
                 .mapToLong(CommitInfoProto::getCommitIndex)
