@@ -10,10 +10,13 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.test.KafkaClusterTestKit;
+import org.apache.kafka.common.test.TestKitNodes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +28,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
-import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests that a record which Kafka does not take affects only its key. */
@@ -138,25 +140,35 @@ class KafkaFailuresIT extends BrokerCases {
 
     @Test
     @Tag("exhaustive")
-    void healthyRecordsPassAPartitionWithoutALeader() {
-        EmbeddedKafkaKraftBroker cluster = new EmbeddedKafkaKraftBroker(2, 1);
-        cluster.brokerProperties(Map.of("controlled.shutdown.enable", "false"));
-        cluster.afterPropertiesSet();
-        try {
-            cluster.addTopics(
-                    new NewTopic(name, Map.of(0, List.of(0), 1, List.of(1))),
-                    new NewTopic(name + "-other", Map.of(0, List.of(0))));
-            servers.set(cluster.getBrokersAsString());
-            var second = Objects.requireNonNull(
-                    Objects.requireNonNull(cluster.getCluster()).brokers().get(1));
+    void healthyRecordsPassAPartitionWithoutALeader() throws Exception {
+        // Spring's embedded cluster has a controller per broker, and a second controller can fail while it starts.
+        TestKitNodes nodes = new TestKitNodes.Builder()
+                .setCombined(true)
+                .setNumControllerNodes(1)
+                .setNumBrokerNodes(2)
+                .build();
+        try (KafkaClusterTestKit cluster = new KafkaClusterTestKit.Builder(nodes)
+                .setConfigProp("controlled.shutdown.enable", "false")
+                .setConfigProp("log.cleaner.enable", "false")
+                .build()) {
+            cluster.format();
+            cluster.startup();
+            cluster.waitForReadyBrokers();
+            try (Admin admin = Admin.create(cluster.clientProperties())) {
+                admin.createTopics(List.of(
+                                new NewTopic(name, Map.of(0, List.of(0), 1, List.of(1))),
+                                new NewTopic(name + "-other", Map.of(0, List.of(0)))))
+                        .all()
+                        .get();
+            }
+            servers.set(cluster.bootstrapServers());
+            var second = Objects.requireNonNull(cluster.brokers().get(1));
             second.shutdown();
             second.awaitShutdown();
 
             assertHealthyRecordsPass("no leader", key -> send(name, 1, key, "waits"));
 
             discardRows();
-        } finally {
-            cluster.destroy();
         }
     }
 
