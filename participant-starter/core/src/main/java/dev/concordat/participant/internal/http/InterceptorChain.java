@@ -23,8 +23,9 @@ public record InterceptorChain(List<ClientHttpRequestInterceptor> inner, ClientH
         }
         List<ClientHttpRequestInterceptor> chain = interceptorsOf(root);
         int next = chain.indexOf(interceptor) + 1;
+        int last = chain.lastIndexOf(interceptor);
         // An application may have added the interceptor again. Below a load balancer, the caller may then be that copy.
-        boolean ambiguous = chain.lastIndexOf(interceptor) > Math.max(next - 1, LoadBalancers.indexIn(chain));
+        boolean ambiguous = last >= next && last > LoadBalancers.indexIn(chain);
         if (next == 0 || next == chain.size() || ambiguous) {
             return Optional.empty();
         }
