@@ -116,11 +116,9 @@ final class Watchdog implements AutoCloseable {
     private StallDetector.Sample sample() {
         RaftLog log = division.getRaftLog();
         DivisionInfo info = division.getInfo();
-        boolean open;
-        // Ratis holds this lock while it writes a term, a vote or a received snapshot, none of which has an index.
-        synchronized (division) {
-            open = info.isAlive();
-        }
+        boolean loading = division.getStateMachine().getLifeCycleState() != LifeCycle.State.RUNNING;
+        // A change of leader holds the lock until a snapshot is loaded, which may take long.
+        boolean open = loading ? info.isAlive() : isAliveUnderLock();
         long applied = info.getLastAppliedIndex();
         long highestCommit = division.getCommitInfos().stream()
                 .mapToLong(CommitInfoProto::getCommitIndex)
@@ -133,7 +131,14 @@ final class Watchdog implements AutoCloseable {
                 log.getLastCommittedIndex(),
                 applied,
                 open,
-                division.getStateMachine().getLifeCycleState() != LifeCycle.State.RUNNING);
+                loading);
+    }
+
+    /** Blocks while Ratis writes a term, a vote or a received snapshot, none of which advances an index. */
+    private boolean isAliveUnderLock() {
+        synchronized (division) {
+            return division.getInfo().isAlive();
+        }
     }
 
     private void evaluate() throws InterruptedException {

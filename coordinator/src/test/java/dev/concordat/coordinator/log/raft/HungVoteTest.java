@@ -3,6 +3,7 @@ package dev.concordat.coordinator.log.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,10 +18,7 @@ class HungVoteTest {
     @Test
     void nodeHaltsWhileTheLockOfTheWriteIsHeld(@TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = new InProcessCluster(directory, 1)) {
-            cluster.startAll();
-            RaftServer server = cluster.log(cluster.leader()).server();
-            RaftServer.Division node =
-                    server.getDivision(server.getGroupIds().iterator().next());
+            RaftServer.Division node = start(cluster);
 
             synchronized (node) {
                 await().atMost(Duration.ofSeconds(40)).until(() -> !cluster.halts.isEmpty());
@@ -28,5 +26,34 @@ class HungVoteTest {
 
             assertThat(cluster.halts.peek()).contains("the log is stuck: the log has not answered");
         }
+    }
+
+    @Test
+    void lockMayBeHeldWhileASnapshotIsLoaded(@TempDir Path directory) throws IOException {
+        try (InProcessCluster cluster = new InProcessCluster(directory, 1)) {
+            RaftServer.Division node = start(cluster);
+            NodeVitals vitals = cluster.vitals(cluster.leader());
+            node.getStateMachine().pause();
+            awaitSample(vitals);
+
+            synchronized (node) {
+                awaitSample(vitals);
+                awaitSample(vitals);
+            }
+
+            assertThat(cluster.halts).isEmpty();
+        }
+    }
+
+    /** Every sample sets the lag after it has passed the lock. */
+    private static void awaitSample(NodeVitals vitals) {
+        vitals.setApplyLag(-1);
+        await().until(() -> vitals.applyLag() >= 0);
+    }
+
+    private static RaftServer.Division start(InProcessCluster cluster) throws IOException {
+        cluster.startAll();
+        RaftServer server = cluster.log(cluster.leader()).server();
+        return server.getDivision(server.getGroupIds().iterator().next());
     }
 }
