@@ -45,8 +45,9 @@ public final class ProcessHalt implements Halt {
         Path reasonFile = dataDir.resolve(FILE);
         try {
             if (Files.exists(reasonFile)) {
+                String reason = new String(Files.readAllBytes(reasonFile), StandardCharsets.UTF_8);
                 LOGGER.atWarn()
-                        .addKeyValue("reason", new String(Files.readAllBytes(reasonFile), StandardCharsets.UTF_8))
+                        .addKeyValue("reason", reason.isEmpty() ? "unknown, because the disk hung or was full" : reason)
                         .log("This node halted before this start");
                 Files.delete(reasonFile);
             }

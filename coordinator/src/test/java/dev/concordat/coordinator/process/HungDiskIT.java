@@ -39,6 +39,7 @@ class HungDiskIT {
             }
             try (NodeProcess node = start(disk)) {
                 assertThat(node.get("/v1/transactions/" + committed).body()).contains("\"decision\":\"commit\"");
+                assertThat(node.output()).doesNotContain("reason=\"\"");
             }
         }
     }
