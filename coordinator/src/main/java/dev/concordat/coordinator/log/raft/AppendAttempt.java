@@ -57,6 +57,9 @@ sealed interface AppendAttempt {
     }
 
     private static Refused refused(StateMachineException rejection) {
+        if (message(rejection).startsWith(LeaderNotReadyException.class.getName())) {
+            return new Refused(Reason.NOT_READY, "the leader has not yet compared its clock with a majority");
+        }
         @Nullable String noSpace = NoSpaceException.explanation(rejection);
         return noSpace == null
                 ? new Refused(Reason.UNAVAILABLE, message(rejection))

@@ -11,7 +11,9 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.InstantSource;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -25,12 +27,18 @@ record EntryPreprocessor(InstantSource clock, NodeVitals vitals, Replica replica
 
     /** Returns the context of the entry to append, or a context that carries the reason for rejecting it. */
     TransactionContext process(RaftClientRequest request, StateMachine machine) {
-        byte[] stamp = EntryCodec.timeStamp(timestamp());
+        boolean confirmed = !(clock instanceof ClusterClock cluster) || cluster.awaitConfirmation();
+        byte[] stamp = EntryCodec.timeStamp(new LogTime(clock.millis()));
         ByteString stamped = request.getMessage().getContent().concat(ByteString.copyFrom(stamp));
         TransactionContext.Builder context = TransactionContext.newBuilder()
                 .setStateMachine(machine)
                 .setClientRequest(request)
                 .setLogData(stamped);
+        if (!confirmed) {
+            // A wrong clock would move log time for good. With the old log time, a lease or lock would expire at once.
+            RaftGroupMemberId leader = RaftGroupMemberId.valueOf(request.getServerId(), request.getRaftGroupId());
+            return reject(context.build(), new LeaderNotReadyException(leader));
+        }
         try {
             LogEntry entry = EntryCodec.decode(stamped.asReadOnlyByteBuffer());
             for (LogEntry part : entry.parts()) {
@@ -51,13 +59,6 @@ record EntryPreprocessor(InstantSource clock, NodeVitals vitals, Replica replica
             // Once in the log, the entry would halt every node that cannot read it.
             return reject(context.build(), e);
         }
-    }
-
-    /** Log time never moves back, so it stands still until a majority has confirmed this node's time. */
-    private LogTime timestamp() {
-        return clock instanceof ClusterClock cluster && !cluster.awaitConfirmation()
-                ? replica.applied().state().now()
-                : new LogTime(clock.millis());
     }
 
     /** Returns this node's own clock, without any correction by the other nodes. */

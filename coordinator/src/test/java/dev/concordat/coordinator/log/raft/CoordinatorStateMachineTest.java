@@ -9,6 +9,7 @@ import dev.concordat.coordinator.log.EntryCodec;
 import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LogEntry;
 import dev.concordat.coordinator.log.LogObserver;
+import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -27,7 +28,9 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -81,6 +84,24 @@ class CoordinatorStateMachineTest {
 
         ByteBuffer logged = transaction.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
         assertThat(EntryCodec.decode(logged).leaderTime()).isEqualTo(new LogTime(NOW.toEpochMilli()));
+    }
+
+    @Test
+    void leaderIsNotReadyUntilAMajorityHasConfirmedItsTime() {
+        ClusterClock clock = new ClusterClock(InstantSource.fixed(NOW));
+        EntryPreprocessor leader = new EntryPreprocessor(clock, vitals, replica, forwardingTracker);
+
+        Exception rejection = leader.process(request(entry()), machine).getException();
+
+        RaftGroupMemberId member = RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), RaftGroupId.randomId());
+        assertThat(rejection).isNotNull();
+        assertThat(AppendAttempt.of(new StateMachineException(member, rejection), true))
+                .isInstanceOfSatisfying(AppendAttempt.Refused.class, refused -> assertThat(refused.reason())
+                        .isEqualTo(LogRefusedException.Reason.NOT_READY));
+
+        clock.setOffset(NOW.toEpochMilli() - ClusterClock.monotonicMillis());
+
+        assertThat(leader.process(request(entry()), machine).getException()).isNull();
     }
 
     @Test
