@@ -6,6 +6,8 @@ import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The time of a node: its system clock while a majority of the voters agrees with that, and otherwise the majority's time. Until the
@@ -16,6 +18,7 @@ public final class ClusterClock implements InstantSource {
     /** Above the error of a comparison, so that a correct node uses its system clock. */
     static final long TOLERANCE_MILLIS = 1_000;
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterClock.class);
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
 
     private final InstantSource system;
@@ -61,6 +64,7 @@ public final class ClusterClock implements InstantSource {
         try {
             if (offset == null && !awaited.await(CONFIRMATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 awaited.countDown();
+                LOGGER.info("Writes are refused until a majority of the nodes reports its clock within one second");
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
