@@ -12,7 +12,7 @@ public final class LogRefusedException extends LogException {
     public enum Reason {
         /** No leader is known or elected. */
         NO_LEADER,
-        /** The leader has not applied all earlier entries yet, or is transferring leadership. */
+        /** The leader has not yet applied all earlier entries or compared its clock, or is transferring leadership. */
         NOT_READY,
         /** Too many calls are waiting. */
         OVERLOADED,
