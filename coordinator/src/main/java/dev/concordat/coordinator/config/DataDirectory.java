@@ -10,18 +10,10 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /** This process's exclusive lock on its data directory. Two nodes in one directory would corrupt each other's log. */
-final class DataDirectory implements AutoCloseable {
+record DataDirectory(Path path, FileChannel lockFile) implements AutoCloseable {
 
     private static final String PROPERTY = "concordat.data-dir";
     private static final String LOCK_FILE = "node.lock";
-
-    private final Path path;
-    private final FileChannel lockFile;
-
-    private DataDirectory(Path path, FileChannel lockFile) {
-        this.path = path;
-        this.lockFile = lockFile;
-    }
 
     /**
      * Creates the directory if it is missing, and locks it until {@link #close}.
@@ -55,10 +47,6 @@ final class DataDirectory implements AutoCloseable {
         } catch (OverlappingFileLockException heldByThisProcess) {
             return null;
         }
-    }
-
-    Path path() {
-        return path;
     }
 
     /** Releases the lock by closing the file. The file is kept, because deleting it would cause a race. */

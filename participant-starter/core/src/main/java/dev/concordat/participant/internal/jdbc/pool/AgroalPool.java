@@ -12,28 +12,16 @@ import javax.sql.DataSource;
 import javax.sql.XADataSource;
 
 /** Adapts Agroal. Its connection factory queries the security providers for each connection. */
-final class AgroalPool implements ApplicationPool {
-
-    private final AgroalDataSource pool;
-    private final AgroalConnectionPoolConfiguration settings;
-
-    private AgroalPool(AgroalDataSource pool) {
-        this.pool = pool;
-        this.settings = pool.getConfiguration().connectionPoolConfiguration();
-    }
+record AgroalPool(AgroalDataSource pool, AgroalConnectionPoolConfiguration settings) implements ApplicationPool {
 
     /** Returns empty for a pool of XA connections. */
     static Optional<ApplicationPool> of(DataSource dataSource) {
-        AgroalPool adapter = new AgroalPool((AgroalDataSource) dataSource);
+        AgroalDataSource pool = (AgroalDataSource) dataSource;
+        AgroalPool adapter = new AgroalPool(pool, pool.getConfiguration().connectionPoolConfiguration());
         Class<?> provider = adapter.settings.connectionFactoryConfiguration().connectionProviderClass();
         return provider != null && XADataSource.class.isAssignableFrom(provider)
                 ? Optional.empty()
                 : Optional.of(adapter);
-    }
-
-    @Override
-    public DataSource pool() {
-        return pool;
     }
 
     @Override

@@ -11,15 +11,8 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Adapts c3p0. */
-final class C3p0Pool implements ApplicationPool {
-
-    private final AbstractPoolBackedDataSource pool;
-    private final WrapperConnectionPoolDataSource settings;
-
-    private C3p0Pool(AbstractPoolBackedDataSource pool, WrapperConnectionPoolDataSource settings) {
-        this.pool = pool;
-        this.settings = settings;
-    }
+record C3p0Pool(AbstractPoolBackedDataSource pool, WrapperConnectionPoolDataSource settings)
+        implements ApplicationPool {
 
     /** Returns empty for a pool over a driver's own {@code ConnectionPoolDataSource}. */
     static Optional<ApplicationPool> of(DataSource dataSource) {
@@ -27,11 +20,6 @@ final class C3p0Pool implements ApplicationPool {
         return pool.getConnectionPoolDataSource() instanceof WrapperConnectionPoolDataSource settings
                 ? Optional.of(new C3p0Pool(pool, settings))
                 : Optional.empty();
-    }
-
-    @Override
-    public DataSource pool() {
-        return pool;
     }
 
     @Override

@@ -8,17 +8,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts Druid. Its connections keep the pool's filters, because a snapshot's connection may run the application's SQL. */
-final class DruidPool implements ApplicationPool {
-
-    private final DruidDataSource pool;
+record DruidPool(DruidDataSource pool) implements ApplicationPool {
 
     DruidPool(DataSource pool) {
-        this.pool = (DruidDataSource) pool;
-    }
-
-    @Override
-    public DataSource pool() {
-        return pool;
+        this((DruidDataSource) pool);
     }
 
     @Override

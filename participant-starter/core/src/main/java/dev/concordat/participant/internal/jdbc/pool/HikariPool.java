@@ -15,22 +15,15 @@ import org.springframework.jdbc.datasource.lookup.JndiDataSourceLookup;
 import org.springframework.util.ClassUtils;
 
 /** Adapts HikariCP 6 and 7. */
-final class HikariPool implements ApplicationPool {
+record HikariPool(HikariDataSource pool) implements ApplicationPool {
 
     /** With this system property, HikariCP takes the credentials from the getters, which a subclass may override. */
     private static final String OVERRIDDEN_GETTERS = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
 
     private static final boolean HAS_PROVIDERS = ClassUtils.hasMethod(HikariDataSource.class, "getCredentialsProvider");
 
-    private final HikariDataSource pool;
-
     HikariPool(DataSource pool) {
-        this.pool = (HikariDataSource) pool;
-    }
-
-    @Override
-    public DataSource pool() {
-        return pool;
+        this((HikariDataSource) pool);
     }
 
     @Override
