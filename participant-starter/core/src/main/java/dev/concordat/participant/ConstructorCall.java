@@ -42,10 +42,11 @@ record ConstructorCall(
     }
 
     /** Returns the options of all sources of the arguments that the result lacks. */
-    DroppedOptions dropped(@Nullable GlobalTransactionOptions copied) {
+    DroppedOptions dropped(@Nullable GlobalTransactionOptions copied, List<String> recentlyRead) {
+        DroppedOptions byReads = name == null ? new DroppedOptions(recentlyRead, false) : DroppedOptions.NONE;
         Stream<DroppedOptions> byLists = owners(locks, rollbackFor, noRollbackFor)
                 .map(owner -> new DroppedOptions(owner.droppable(), copied == null && resembles(owner)));
-        return Stream.concat(byLists, Stream.of(ExposedNames.droppedBy(name, propagation)))
+        return Stream.concat(byLists, Stream.of(ExposedNames.droppedBy(name, propagation), byReads))
                 .map(dropped -> copied == null ? dropped : dropped.without(copied.droppable()))
                 .map(dropped -> locks == null ? dropped : dropped.without(DroppedOptions.LOCKS))
                 .map(dropped -> setsPrepare ? dropped.without(DroppedOptions.PREPARE) : dropped)

@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import dev.concordat.participant.internal.context.RecentRead;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
  * options with the {@code with} methods. A constructor recognizes a copy by the original's own name and lists. It
  * then keeps the options that it has no parameter for, such as the idempotency key, or the template reports their loss.
- * Given neither, it creates unrelated options.
+ * Given neither, it cannot recognize every copy, and the result may silently lack them.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
@@ -89,7 +90,7 @@ public record GlobalTransactionOptions(
                     name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks, locks != PREPARE_OMITTED);
             GlobalTransactionOptions original = call.copied();
             ExtraOptions extra = original == null ? ExtraOptions.DEFAULTS : original.extra();
-            noRollbackFor = extra.attachTo(noRollbackFor, call.dropped(original));
+            noRollbackFor = extra.attachTo(noRollbackFor, call.dropped(original, RecentRead.take()));
             if (original != null && omitted) {
                 prepare = locks == PREPARE_OMITTED ? original.prepare : prepare;
                 locks = original.locks;
@@ -114,13 +115,13 @@ public record GlobalTransactionOptions(
     /** Returns the exceptions that do not abort. */
     @Override
     public List<Class<? extends Throwable>> noRollbackFor() {
-        return expose(noRollbackFor);
+        return exposeRules(noRollbackFor, "noRollbackFor");
     }
 
     /** Returns the exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
     @Override
     public List<Class<? extends Throwable>> rollbackFor() {
-        return expose(rollbackFor);
+        return exposeRules(rollbackFor, "rollbackFor");
     }
 
     /** Returns the names of the locks to acquire before the work runs. */
@@ -295,6 +296,13 @@ public record GlobalTransactionOptions(
                 || !dropped().names().isEmpty()
                 || !locks.isEmpty()
                 || prepare != Prepare.DEFAULT;
+    }
+
+    private <E> List<E> exposeRules(List<E> rules, String accessor) {
+        if (name == null && hasDroppable()) {
+            RecentRead.remember(droppable(), accessor);
+        }
+        return expose(rules);
     }
 
     private <E> List<E> expose(List<E> list) {

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.initiator;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.PartialCopy;
+import dev.concordat.participant.internal.context.RecentRead;
 import dev.concordat.participant.internal.guard.StrictMode;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ final class PartialCopyGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopyGuard.class);
     private static final String REMEDY =
-            "Use the with methods, or give another operation its own name and List.copyOf(...) of the lists";
+            "Use the with methods, or construct another operation with its own name and List.copyOf(...) of the lists";
 
     private final StrictMode mode;
     private final ExpiringCache<String, Boolean> warned =
@@ -26,6 +27,7 @@ final class PartialCopyGuard {
     }
 
     void check(GlobalTransactionOptions options) {
+        var unused = RecentRead.take();
         if (!(options.locks() instanceof PartialCopy copy)
                 || copy.droppedOptions().isEmpty()) {
             return;
@@ -35,7 +37,7 @@ final class PartialCopyGuard {
             throw new IllegalTransactionStateException(
                     "A partial copy of GlobalTransactionOptions has lost " + dropped + ". " + REMEDY);
         }
-        if (warned.putIfAbsent(String.valueOf(options.name()), true)) {
+        if (warned.putIfAbsent(options.name() + dropped, true)) {
             LOG.warn(
                     "A partial copy of GlobalTransactionOptions has lost options. " + REMEDY + ", name={}, dropped={}",
                     options.name(),

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import java.time.Duration;
@@ -44,6 +45,45 @@ class PartialCopyTest {
         assertThat(execute(copy, false)).isEqualTo("ran");
         assertThat(output).contains("name=renamed, dropped=[idempotencyKey]");
         assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
+    }
+
+    @Test
+    void warningAboutOneOptionDoesNotHideTheLossOfAnother(CapturedOutput output) {
+        PartialCopyGuard guard = new PartialCopyGuard(StrictMode.OFF);
+        GlobalTransactionOptions locking = GlobalTransactionOptions.DEFAULTS.withLocks("account");
+
+        guard.check(options("both", locking.rollbackFor()));
+        guard.check(options("both", keyed.rollbackFor()));
+
+        assertThat(output).contains("name=both, dropped=[locks]", "name=both, dropped=[idempotencyKey]");
+    }
+
+    @Test
+    void defensiveCopyWithoutANameIsLoggedAndRejectedInStrictMode(CapturedOutput output) {
+        GlobalTransactionOptions unnamed = options(null, List.of()).withIdempotencyKey("key");
+        GlobalTransactionOptions copy = new GlobalTransactionOptions(
+                unnamed.name(),
+                null,
+                unnamed.propagation(),
+                List.copyOf(unnamed.rollbackFor()),
+                List.copyOf(unnamed.noRollbackFor()),
+                false);
+
+        assertThat(execute(copy, false)).isEqualTo("ran");
+        assertThat(output).contains("name=null, dropped=[idempotencyKey]");
+        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
+    }
+
+    @Test
+    void readsBeforeATransactionDoNotAffectLaterOptions() {
+        GlobalTransactionOptions plain = options(null, List.of());
+        GlobalTransactionOptions policy = plain.withIdempotencyKey("key");
+        execute(plain.withRollbackRules(policy.rollbackFor(), policy.noRollbackFor()), true);
+
+        GlobalTransactionOptions next =
+                new GlobalTransactionOptions(null, null, Propagation.SUPPORTS, List.of(), List.of(), false);
+
+        assertThat(execute(next, true)).isEqualTo("ran");
     }
 
     @Test
