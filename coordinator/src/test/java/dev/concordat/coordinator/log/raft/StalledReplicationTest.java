@@ -160,7 +160,7 @@ class StalledReplicationTest {
         AtomicLong closed = new AtomicLong();
 
         // Twelve seconds cover the checks until a node is not ready and until it reconnects. They start again after a
-        // stall of the machine, which can leave the nodes without a leader for just as long.
+        // stall of the machine, which can leave the nodes without a leader until they are no longer ready.
         Awaitility.await().during(Duration.ofSeconds(12)).atMost(TIMEOUT).until(() -> {
             long now = closedConnections();
             return closed.getAndSet(now) == now && cluster.nodes().stream().allMatch(this::isConfirmed);

@@ -27,6 +27,7 @@ final class PartialCopyGuard {
     }
 
     void check(GlobalTransactionOptions options) {
+        // Reads before a transaction say nothing about options that are constructed after it.
         var unused = RecentRead.take();
         if (!(options.locks() instanceof PartialCopy copy)
                 || copy.droppedOptions().isEmpty()) {
