@@ -1,5 +1,7 @@
 package dev.concordat.participant;
 
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.ConstructorUse;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -21,6 +23,11 @@ record ConstructorCall(
         @Nullable List<?> locks,
         boolean setsPrepare) {
 
+    static final List<String> LOCKS = List.of("locks");
+    static final List<String> PREPARE = List.of("prepare");
+
+    private static final CallSites CALL_SITES = new CallSites(List.of());
+
     /** Returns the original if the call certainly copies it. */
     @Nullable
     GlobalTransactionOptions copied() {
@@ -41,16 +48,20 @@ record ConstructorCall(
         return sameName && samePropagation && (name != null || rules == 2);
     }
 
-    /** Returns the options of all sources of the arguments that the result lacks. */
-    DroppedOptions dropped(@Nullable GlobalTransactionOptions copied, List<String> recentlyRead) {
-        DroppedOptions byReads = name == null ? new DroppedOptions(recentlyRead, false) : DroppedOptions.NONE;
-        Stream<DroppedOptions> byLists = owners(locks, rollbackFor, noRollbackFor)
-                .map(owner -> new DroppedOptions(owner.droppable(), copied == null && resembles(owner)));
-        return Stream.concat(byLists, Stream.of(ExposedNames.droppedBy(name, propagation), byReads))
-                .map(dropped -> copied == null ? dropped : dropped.without(copied.droppable()))
-                .map(dropped -> locks == null ? dropped : dropped.without(DroppedOptions.LOCKS))
-                .map(dropped -> setsPrepare ? dropped.without(DroppedOptions.PREPARE) : dropped)
-                .reduce(copied == null ? DroppedOptions.NONE : copied.dropped(), DroppedOptions::plus);
+    /** Returns the call site, and the options that the result lacks although it is the same operation. */
+    ConstructorUse use(@Nullable GlobalTransactionOptions copied) {
+        Stream<String> byName = ExposedNames.droppedBy(name, propagation).stream()
+                .filter(option -> copied == null || !copied.droppable().contains(option));
+        Stream<String> byLists = copied != null
+                ? copied.constructorUse().dropped().stream()
+                : owners(locks, rollbackFor, noRollbackFor)
+                        .filter(this::resembles)
+                        .flatMap(owner -> owner.droppable().stream());
+        return new ConstructorUse(
+                        CALL_SITES.find(),
+                        Stream.concat(byLists, byName).distinct().toList())
+                .without(locks == null ? List.of() : LOCKS)
+                .without(setsPrepare ? PREPARE : List.of());
     }
 
     private boolean resembles(GlobalTransactionOptions owner) {

@@ -1,12 +1,12 @@
 package dev.concordat.participant;
 
-import dev.concordat.participant.internal.context.PartialCopy;
+import dev.concordat.participant.internal.context.ConstructorUse;
 import java.io.Serializable;
 import java.util.AbstractList;
 import java.util.List;
 
 /** An accessor's value: an ordinary list, by which a {@link ConstructorCall} finds the options that it came from. */
-final class ExposedList<E> extends AbstractList<E> implements PartialCopy, Serializable {
+final class ExposedList<E> extends AbstractList<E> implements ConstructorUse.Source, Serializable {
 
     private static final long serialVersionUID = 1;
 
@@ -19,13 +19,8 @@ final class ExposedList<E> extends AbstractList<E> implements PartialCopy, Seria
     }
 
     @Override
-    public List<String> droppedOptions() {
-        return owner.dropped().names();
-    }
-
-    @Override
-    public boolean mayBeAnotherOperation() {
-        return !owner.dropped().byCopy();
+    public ConstructorUse constructorUse() {
+        return owner.constructorUse();
     }
 
     @Override

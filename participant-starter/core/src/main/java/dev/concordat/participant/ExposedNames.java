@@ -30,11 +30,10 @@ final class ExposedNames {
         return name;
     }
 
-    static DroppedOptions droppedBy(@Nullable String name, Propagation propagation) {
+    /** Returns the options of the name's origin, unless another propagation suggests another operation. */
+    static List<String> droppedBy(@Nullable String name, Propagation propagation) {
         Origin origin = name == null ? null : ORIGINS.get(new Identity(name));
-        return origin == null
-                ? DroppedOptions.NONE
-                : new DroppedOptions(origin.options(), origin.propagation() == propagation);
+        return origin == null || origin.propagation() != propagation ? List.of() : origin.options();
     }
 
     private static final class Identity extends WeakReference<String> {

@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import dev.concordat.participant.internal.context.ConstructorUse;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.AbstractList;
@@ -32,7 +33,7 @@ record ExtraOptions(
             boolean saga,
             @Nullable TransactionId resume) {
         this.awaitCompletion = awaitCompletion;
-        this.snapshot = snapshot;
+        this.snapshot = List.copyOf(snapshot);
         this.idempotencyKey = idempotencyKey;
         this.idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));
         this.saga = saga;
@@ -64,8 +65,8 @@ record ExtraOptions(
     }
 
     /** Returns a copy of the list that carries these options. */
-    <E> List<E> attachTo(List<E> list, DroppedOptions dropped) {
-        return new Carrier<>(list, this, dropped);
+    <E> List<E> attachTo(List<E> list, ConstructorUse constructorUse) {
+        return new Carrier<>(list, this, constructorUse);
     }
 
     /** Includes the options in its equality and text, and so in those of the enclosing record. */
@@ -73,12 +74,12 @@ record ExtraOptions(
 
         private final List<E> elements;
         private final ExtraOptions options;
-        final DroppedOptions dropped;
+        final ConstructorUse constructorUse;
 
-        Carrier(List<E> elements, ExtraOptions options, DroppedOptions dropped) {
+        Carrier(List<E> elements, ExtraOptions options, ConstructorUse constructorUse) {
             this.elements = List.copyOf(elements);
             this.options = options;
-            this.dropped = dropped;
+            this.constructorUse = constructorUse;
         }
 
         @Override

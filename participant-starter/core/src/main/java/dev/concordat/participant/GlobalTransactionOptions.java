@@ -1,6 +1,6 @@
 package dev.concordat.participant;
 
-import dev.concordat.participant.internal.context.RecentRead;
+import dev.concordat.participant.internal.context.ConstructorUse;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
- * options with the {@code with} methods. A constructor recognizes a copy by the original's own name and lists. It
- * then keeps the options that it has no parameter for, such as the idempotency key, or the template reports their loss.
- * Given neither, it cannot recognize every copy, and the result may silently lack them.
+ * options from {@link #DEFAULTS} or other options with the {@code with} methods. The constructors have no parameter for
+ * some options, such as the idempotency key, and keep them only in a copy that gets the original's own lists. The
+ * template therefore logs a warning for all options from a constructor, and rejects them in strict mode.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
@@ -44,8 +44,13 @@ public record GlobalTransactionOptions(
     private static final List<String> PREPARE_OMITTED = new ArrayList<>();
 
     /** The default options. */
-    public static final GlobalTransactionOptions DEFAULTS =
-            new GlobalTransactionOptions(null, null, Propagation.REQUIRED, List.of(), List.of(), false);
+    public static final GlobalTransactionOptions DEFAULTS = new GlobalTransactionOptions(
+            null,
+            null,
+            Propagation.REQUIRED,
+            List.of(),
+            ExtraOptions.DEFAULTS.attachTo(List.of(), ConstructorUse.NONE),
+            false);
 
     /** Creates options that prepare as {@code concordat.prepare} specifies, unless they are a copy. */
     public GlobalTransactionOptions(
@@ -90,7 +95,7 @@ public record GlobalTransactionOptions(
                     name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks, locks != PREPARE_OMITTED);
             GlobalTransactionOptions original = call.copied();
             ExtraOptions extra = original == null ? ExtraOptions.DEFAULTS : original.extra();
-            noRollbackFor = extra.attachTo(noRollbackFor, call.dropped(original, RecentRead.take()));
+            noRollbackFor = extra.attachTo(noRollbackFor, call.use(original));
             if (original != null && omitted) {
                 prepare = locks == PREPARE_OMITTED ? original.prepare : prepare;
                 locks = original.locks;
@@ -115,13 +120,13 @@ public record GlobalTransactionOptions(
     /** Returns the exceptions that do not abort. */
     @Override
     public List<Class<? extends Throwable>> noRollbackFor() {
-        return exposeRules(noRollbackFor, "noRollbackFor");
+        return expose(noRollbackFor);
     }
 
     /** Returns the exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
     @Override
     public List<Class<? extends Throwable>> rollbackFor() {
-        return exposeRules(rollbackFor, "rollbackFor");
+        return expose(rollbackFor);
     }
 
     /** Returns the names of the locks to acquire before the work runs. */
@@ -137,7 +142,8 @@ public record GlobalTransactionOptions(
 
     /** Returns the participants to read from one consistent snapshot; empty for a transaction that may write. */
     public List<String> snapshot() {
-        return extra().snapshot();
+        // Not a component, so serializers never see the type of this list.
+        return constructorUse().callSite() == null ? extra().snapshot() : new ExposedList<>(this, extra().snapshot());
     }
 
     /** Returns the key of which at most one transaction commits, or null. */
@@ -181,7 +187,7 @@ public record GlobalTransactionOptions(
     /** Returns a copy with the given exceptions that abort, and that do not. */
     public GlobalTransactionOptions withRollbackRules(
             List<Class<? extends Throwable>> newRollbackFor, List<Class<? extends Throwable>> newNoRollbackFor) {
-        List<Class<? extends Throwable>> carrier = extra().attachTo(newNoRollbackFor, dropped());
+        List<Class<? extends Throwable>> carrier = extra().attachTo(newNoRollbackFor, constructorUse());
         return new GlobalTransactionOptions(
                 name, timeout, propagation, newRollbackFor, carrier, tolerateLostCalls, prepare, locks, lockWait);
     }
@@ -195,14 +201,14 @@ public record GlobalTransactionOptions(
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
         List<Class<? extends Throwable>> carrier =
-                extra().attachTo(noRollbackFor, dropped().without(DroppedOptions.PREPARE));
+                extra().attachTo(noRollbackFor, constructorUse().without(ConstructorCall.PREPARE));
         return new GlobalTransactionOptions(
                 name, timeout, propagation, rollbackFor, carrier, tolerateLostCalls, newPrepare, locks, lockWait);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
     public GlobalTransactionOptions withLocks(String... names) {
-        return with(extra(), List.of(names), DroppedOptions.LOCKS);
+        return with(extra(), List.of(names), ConstructorCall.LOCKS);
     }
 
     /** Returns a copy with the given longest wait for its locks. */
@@ -267,7 +273,7 @@ public record GlobalTransactionOptions(
 
     private GlobalTransactionOptions with(ExtraOptions extra, List<String> newLocks, List<String> setAgain) {
         List<Class<? extends Throwable>> carrier =
-                extra.attachTo(noRollbackFor, dropped().without(setAgain));
+                extra.attachTo(noRollbackFor, constructorUse().without(setAgain));
         return new GlobalTransactionOptions(
                 name, timeout, propagation, rollbackFor, carrier, tolerateLostCalls, prepare, newLocks, lockWait);
     }
@@ -276,33 +282,26 @@ public record GlobalTransactionOptions(
         return ExtraOptions.of(noRollbackFor);
     }
 
-    DroppedOptions dropped() {
-        return ((ExtraOptions.Carrier<?>) noRollbackFor).dropped;
+    ConstructorUse constructorUse() {
+        return ((ExtraOptions.Carrier<?>) noRollbackFor).constructorUse;
     }
 
     /** Returns the names of the options whose loss by a copy must be reported. */
     List<String> droppable() {
         return Stream.of(
                         extra().names(),
-                        dropped().names(),
-                        locks.isEmpty() ? locks : DroppedOptions.LOCKS,
-                        prepare == Prepare.DEFAULT ? List.<String>of() : DroppedOptions.PREPARE)
+                        constructorUse().dropped(),
+                        locks.isEmpty() ? locks : ConstructorCall.LOCKS,
+                        prepare == Prepare.DEFAULT ? List.<String>of() : ConstructorCall.PREPARE)
                 .flatMap(List::stream)
                 .toList();
     }
 
     private boolean hasDroppable() {
         return !extra().equals(ExtraOptions.DEFAULTS)
-                || !dropped().names().isEmpty()
+                || !constructorUse().dropped().isEmpty()
                 || !locks.isEmpty()
                 || prepare != Prepare.DEFAULT;
-    }
-
-    private <E> List<E> exposeRules(List<E> rules, String accessor) {
-        if (name == null && hasDroppable()) {
-            RecentRead.remember(droppable(), accessor);
-        }
-        return expose(rules);
     }
 
     private <E> List<E> expose(List<E> list) {

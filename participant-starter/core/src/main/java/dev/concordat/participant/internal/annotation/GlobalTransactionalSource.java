@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
@@ -85,27 +86,25 @@ final class GlobalTransactionalSource {
     /** Returns the options that do not depend on the arguments of a call. */
     static GlobalTransactionOptions options(GlobalTransactional annotation, String defaultName) {
         String name = annotation.name().isEmpty() ? defaultName : annotation.name();
-        GlobalTransactionOptions options = new GlobalTransactionOptions(
-                name,
-                duration(annotation.timeout()),
-                annotation.propagation(),
-                List.of(annotation.rollbackFor()),
-                List.of(annotation.noRollbackFor()),
-                annotation.tolerateLostCalls(),
-                annotation.prepare(),
-                List.of(),
-                duration(annotation.lockWait()));
-        Duration awaitCompletion = duration(annotation.awaitCompletion());
-        if (awaitCompletion != null) {
-            options = options.withAwaitCompletion(awaitCompletion);
-        }
+        GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS
+                .withName(name)
+                .withPropagation(annotation.propagation())
+                .withRollbackRules(List.of(annotation.rollbackFor()), List.of(annotation.noRollbackFor()))
+                .withTolerateLostCalls(annotation.tolerateLostCalls())
+                .withPrepare(annotation.prepare());
+        options = with(options, annotation.timeout(), GlobalTransactionOptions::withTimeout);
+        options = with(options, annotation.lockWait(), GlobalTransactionOptions::withLockWait);
+        options = with(options, annotation.awaitCompletion(), GlobalTransactionOptions::withAwaitCompletion);
         if (annotation.saga()) {
             options = options.withSaga();
         }
         return annotation.snapshot().length == 0 ? options : options.withSnapshot(annotation.snapshot());
     }
 
-    private static @Nullable Duration duration(String attribute) {
-        return attribute.isEmpty() ? null : DurationStyle.detectAndParse(attribute);
+    private static GlobalTransactionOptions with(
+            GlobalTransactionOptions options,
+            String duration,
+            BiFunction<GlobalTransactionOptions, Duration, GlobalTransactionOptions> setter) {
+        return duration.isEmpty() ? options : setter.apply(options, DurationStyle.detectAndParse(duration));
     }
 }

@@ -31,7 +31,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final LocalTransactionSuspender suspender;
     private final ScopePolicy policy;
     private final ContextlessWork contextless;
-    private final PartialCopyGuard partialCopies;
+    private final ConstructedOptionsGuard constructedOptions;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -45,7 +45,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.suspender = new LocalTransactionSuspender(managers);
         this.policy = policy;
         this.contextless = contextless;
-        this.partialCopies = new PartialCopyGuard(new StrictMode(policy.strict()));
+        this.constructedOptions = new ConstructedOptionsGuard(new StrictMode(policy.strict()));
     }
 
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */
@@ -57,7 +57,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        partialCopies.check(options);
+        constructedOptions.check(options);
         CallPlan plan = OptionRules.plan(options, CallerState.current());
         LocalTransactionSuspender.Suspended suspended = plan.suspendsCurrent() ? suspender.suspend() : null;
         boolean succeeded = false;

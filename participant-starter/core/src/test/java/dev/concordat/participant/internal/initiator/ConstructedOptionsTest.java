@@ -13,85 +13,119 @@ import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
-class PartialCopyTest {
+class ConstructedOptionsTest {
+
+    private static final GlobalTransactionOptions SUPPORTS =
+            GlobalTransactionOptions.DEFAULTS.withPropagation(Propagation.SUPPORTS);
 
     private final GlobalTransactionOptions keyed =
             GlobalTransactionOptions.DEFAULTS.withName("pay").withIdempotencyKey("key");
 
-    @Test
-    void strictModeRejectsACopyWithNewLists() {
-        GlobalTransactionOptions copy = options(keyed.name(), new ArrayList<>(keyed.rollbackFor()));
+    static Stream<Named<UnaryOperator<GlobalTransactionOptions>>> unrecognizedCopies() {
+        return Stream.of(
+                Named.of("copied rules", from -> options(from.name(), List.copyOf(from.rollbackFor()))),
+                Named.of("replaced rules", from -> options(from.name(), List.of(IOException.class))),
+                Named.of("renamed", from -> options("renamed", from.rollbackFor())),
+                Named.of("renamed with copied rules", from -> options("renamed", new ArrayList<>(from.rollbackFor()))),
+                Named.of("whole copy of an unrecognized one", from -> wholeCopy(options(from.name(), List.of()))),
+                Named.of("changed afterwards", from -> options(from.name(), List.of())
+                        .withName("later")
+                        .withTimeout(Duration.ofSeconds(1))
+                        .withRollbackRules(List.of(), List.of())
+                        .withPrepare(Prepare.DEFAULT)
+                        .withLocks()
+                        .withAwaitCompletion(Duration.ZERO)));
+    }
 
-        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
-        assertThatThrownBy(() -> execute(copy.withName("other").withSaga(), true))
+    @ParameterizedTest
+    @MethodSource("unrecognizedCopies")
+    void unrecognizedCopyIsLoggedAndRejectedInStrictMode(
+            UnaryOperator<GlobalTransactionOptions> copier, CapturedOutput output) {
+        GlobalTransactionOptions copy = copier.apply(SUPPORTS.withIdempotencyKey("key"));
+
+        assertThat(copy.idempotencyKey()).isNull();
+        assertThat(execute(copy, false)).isEqualTo("ran");
+        assertThat(output).contains("can drop the idempotency key", "(ConstructedOptionsTest.java:");
+        assertThatThrownBy(() -> execute(copy, true))
+                .hasMessageContainingAll("Strict mode", "(ConstructedOptionsTest.java:", "with methods");
+    }
+
+    @Test
+    void wholeCopyKeepsEveryOptionAndIsReported(CapturedOutput output) {
+        GlobalTransactionOptions original = keyed.withLocks("account").withSaga();
+        GlobalTransactionOptions copy = wholeCopy(original);
+
+        new ConstructedOptionsGuard(StrictMode.OFF).check(copy);
+
+        assertThat(copy).isEqualTo(original);
+        assertThat(output).contains("ConstructedOptionsTest.wholeCopy(");
+        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("Strict mode");
+    }
+
+    @Test
+    void eachCallSiteIsLoggedOnce(CapturedOutput output) {
+        ConstructedOptionsGuard guard = new ConstructedOptionsGuard(StrictMode.OFF);
+
+        guard.check(options(null, List.of()));
+        guard.check(options("again", List.of()));
+        guard.check(wholeCopy(SUPPORTS));
+
+        assertThat(output.getAll())
+                .containsOnlyOnce("ConstructedOptionsTest.options(")
+                .containsOnlyOnce("ConstructedOptionsTest.wholeCopy(");
+    }
+
+    @Test
+    void withMethodsAreNeverReported(CapturedOutput output) {
+        GlobalTransactionOptions constructed = options("other", List.of(IOException.class));
+        GlobalTransactionOptions derived = SUPPORTS.withName("derived")
+                .withRollbackRules(constructed.rollbackFor(), keyed.noRollbackFor())
+                .withTolerateLostCalls(false);
+
+        assertThat(execute(derived, false)).isEqualTo("ran");
+        assertThat(execute(derived, true)).isEqualTo("ran");
+        assertThat(output).doesNotContain("constructor");
+    }
+
+    @Test
+    void constructedOptionsExposeOrdinaryListsToSerializers() {
+        GlobalTransactionOptions options = options("plain", List.of());
+
+        assertThat(List.of(options.rollbackFor(), options.noRollbackFor(), options.locks()))
+                .allSatisfy(list -> assertThat(list).hasSameClassAs(List.of()));
+    }
+
+    @Test
+    void lossIsStillRejectedAfterFurtherCopies() {
+        GlobalTransactionOptions copy =
+                options(keyed.withPropagation(Propagation.SUPPORTS).name(), List.of());
+
+        assertThatThrownBy(() -> execute(wholeCopy(copy).withName("other").withSaga(), false))
                 .hasMessageContaining("[idempotencyKey]");
     }
 
     @Test
-    void renamedCopyIsLoggedAndRejectedInStrictMode(CapturedOutput output) {
-        GlobalTransactionOptions copy = options("renamed", keyed.rollbackFor());
-
-        assertThat(execute(copy, false)).isEqualTo("ran");
-        assertThat(output).contains("name=renamed, dropped=[idempotencyKey]");
-        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
-    }
-
-    @Test
-    void warningAboutOneOptionDoesNotHideTheLossOfAnother(CapturedOutput output) {
-        PartialCopyGuard guard = new PartialCopyGuard(StrictMode.OFF);
-        GlobalTransactionOptions locking = GlobalTransactionOptions.DEFAULTS.withLocks("account");
-
-        guard.check(options("both", locking.rollbackFor()));
-        guard.check(options("both", keyed.rollbackFor()));
-
-        assertThat(output).contains("name=both, dropped=[locks]", "name=both, dropped=[idempotencyKey]");
-    }
-
-    @Test
-    void defensiveCopyWithoutANameIsLoggedAndRejectedInStrictMode(CapturedOutput output) {
-        GlobalTransactionOptions unnamed = options(null, List.of()).withIdempotencyKey("key");
-        GlobalTransactionOptions copy = new GlobalTransactionOptions(
-                unnamed.name(),
-                null,
-                unnamed.propagation(),
-                List.copyOf(unnamed.rollbackFor()),
-                List.copyOf(unnamed.noRollbackFor()),
-                false);
-
-        assertThat(execute(copy, false)).isEqualTo("ran");
-        assertThat(output).contains("name=null, dropped=[idempotencyKey]");
-        assertThatThrownBy(() -> execute(copy, true)).hasMessageContaining("[idempotencyKey]");
-    }
-
-    @Test
-    void readsBeforeATransactionDoNotAffectLaterOptions() {
-        GlobalTransactionOptions plain = options(null, List.of());
-        GlobalTransactionOptions policy = plain.withIdempotencyKey("key");
-        execute(plain.withRollbackRules(policy.rollbackFor(), policy.noRollbackFor()), true);
-
-        GlobalTransactionOptions next =
-                new GlobalTransactionOptions(null, null, Propagation.SUPPORTS, List.of(), List.of(), false);
-
-        assertThat(execute(next, true)).isEqualTo("ran");
-    }
-
-    @Test
     void acceptsACopyThatSetsTheOptionAgain() {
-        GlobalTransactionOptions original =
-                GlobalTransactionOptions.DEFAULTS.withName("pay").withSaga();
+        GlobalTransactionOptions original = SUPPORTS.withName("pay").withAwaitCompletion(Duration.ZERO);
 
-        assertThat(execute(options(original.name(), List.of()).withSaga(), true))
+        assertThat(execute(options(original.name(), List.of()).withAwaitCompletion(Duration.ZERO), false))
                 .isEqualTo("ran");
     }
 
@@ -99,7 +133,7 @@ class PartialCopyTest {
     void acceptsUnrelatedOptionsWithAnEqualName() {
         assertThat(keyed.name()).isEqualTo("pay");
 
-        assertThat(execute(options("pay", List.copyOf(keyed.rollbackFor())), true))
+        assertThat(execute(options("pay", List.copyOf(keyed.rollbackFor())), false))
                 .isEqualTo("ran");
     }
 
@@ -118,7 +152,7 @@ class PartialCopyTest {
     void acceptsACopyThatRemovesItsLocksExplicitly() {
         GlobalTransactionOptions locking = options(null, List.of()).withLocks("account");
 
-        assertThat(execute(options(null, locking.rollbackFor()).withLocks(), true))
+        assertThat(execute(options(null, locking.rollbackFor()).withLocks(), false))
                 .isEqualTo("ran");
     }
 
@@ -130,7 +164,7 @@ class PartialCopyTest {
 
         assertThatThrownBy(() -> execute(options(name, shared.rollbackFor()), false))
                 .hasMessageContaining("[idempotencyKey]");
-        assertThat(execute(options(shared.withName(name).name(), List.of()), true))
+        assertThat(execute(options(shared.withName(name).name(), List.of()), false))
                 .isEqualTo("ran");
     }
 
@@ -178,12 +212,25 @@ class PartialCopyTest {
                 original.name(), null, Propagation.SUPPORTS, List.of(), List.of(), false, Prepare.DEFAULT);
 
         assertThatThrownBy(() -> execute(copy, false)).hasMessageContaining("[prepare]");
-        assertThat(execute(copy.withPrepare(Prepare.DEFAULT), true)).isEqualTo("ran");
-        assertThat(execute(explicit, true)).isEqualTo("ran");
+        assertThat(execute(copy.withPrepare(Prepare.DEFAULT), false)).isEqualTo("ran");
+        assertThat(execute(explicit, false)).isEqualTo("ran");
     }
 
     private static GlobalTransactionOptions options(@Nullable String name, List<Class<? extends Throwable>> rules) {
         return new GlobalTransactionOptions(name, null, Propagation.SUPPORTS, rules, List.of(), false);
+    }
+
+    private static GlobalTransactionOptions wholeCopy(GlobalTransactionOptions from) {
+        return new GlobalTransactionOptions(
+                from.name(),
+                from.timeout(),
+                from.propagation(),
+                from.rollbackFor(),
+                from.noRollbackFor(),
+                from.tolerateLostCalls(),
+                from.prepare(),
+                from.locks(),
+                from.lockWait());
     }
 
     private static String execute(GlobalTransactionOptions options, boolean strict) {
