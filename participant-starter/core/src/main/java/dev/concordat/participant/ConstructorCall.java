@@ -48,9 +48,9 @@ record ConstructorCall(
         return sameName && samePropagation && (name != null || rules == 2);
     }
 
-    /** Returns the call site, and the options that the result lacks although it is the same operation. */
+    /** Returns the call path, and the options that the result lacks although it is the same operation. */
     ConstructorUse use(@Nullable GlobalTransactionOptions copied) {
-        Stream<String> byName = ExposedNames.droppedBy(name, propagation).stream()
+        Stream<String> byName = ExposedValues.droppedBy(name, propagation).stream()
                 .filter(option -> copied == null || !copied.droppable().contains(option));
         Stream<String> byLists = copied != null
                 ? copied.constructorUse().dropped().stream()
@@ -58,7 +58,7 @@ record ConstructorCall(
                         .filter(this::resembles)
                         .flatMap(owner -> owner.droppable().stream());
         return new ConstructorUse(
-                        CALL_SITES.find(),
+                        CALL_SITES.path(),
                         Stream.concat(byLists, byName).distinct().toList())
                 .without(locks == null ? List.of() : LOCKS)
                 .without(setsPrepare ? PREPARE : List.of());
@@ -75,7 +75,6 @@ record ConstructorCall(
     }
 
     private static Stream<GlobalTransactionOptions> owners(@Nullable List<?>... lists) {
-        return Stream.of(lists)
-                .flatMap(list -> list instanceof ExposedList<?> exposed ? Stream.of(exposed.owner) : Stream.empty());
+        return Stream.of(lists).flatMap(list -> Stream.ofNullable(ExposedValues.owner(list)));
     }
 }

@@ -33,7 +33,7 @@ record ExtraOptions(
             boolean saga,
             @Nullable TransactionId resume) {
         this.awaitCompletion = awaitCompletion;
-        this.snapshot = List.copyOf(snapshot);
+        this.snapshot = snapshot;
         this.idempotencyKey = idempotencyKey;
         this.idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));
         this.saga = saga;

@@ -109,12 +109,13 @@ public record GlobalTransactionOptions(
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");
         }
         rollbackFor = List.copyOf(rollbackFor);
+        ((ExtraOptions.Carrier<?>) noRollbackFor).constructorUse.attachTo(this);
     }
 
     /** Returns the label for logs and the scope of idempotency keys, or null. */
     @Override
     public @Nullable String name() {
-        return name == null || !hasDroppable() ? name : ExposedNames.expose(name, droppable(), propagation);
+        return name == null || !hasDroppable() ? name : ExposedValues.expose(name, this);
     }
 
     /** Returns the exceptions that do not abort. */
@@ -142,8 +143,7 @@ public record GlobalTransactionOptions(
 
     /** Returns the participants to read from one consistent snapshot; empty for a transaction that may write. */
     public List<String> snapshot() {
-        // Not a component, so serializers never see the type of this list.
-        return constructorUse().callSite() == null ? extra().snapshot() : new ExposedList<>(this, extra().snapshot());
+        return extra().snapshot();
     }
 
     /** Returns the key of which at most one transaction commits, or null. */
@@ -305,7 +305,7 @@ public record GlobalTransactionOptions(
     }
 
     private <E> List<E> expose(List<E> list) {
-        return hasDroppable() || lockWait != null ? new ExposedList<>(this, list) : List.copyOf(list);
+        return hasDroppable() || lockWait != null ? ExposedValues.expose(list, this) : List.copyOf(list);
     }
 
     private static String requireValidKey(@Nullable String key) {

@@ -71,6 +71,16 @@ public final class CallSites {
         return stack.walk(this::first);
     }
 
+    /** Returns all call sites outside the known frameworks, innermost first. They tell apart a library's callers. */
+    public String path() {
+        List<String> sites = stack.walk(frames -> frames.limit(MAX_FRAMES)
+                .filter(frame -> kinds.get(frame.getDeclaringClass()) != Kind.FRAMEWORK)
+                .map(CallSites::format)
+                .distinct()
+                .toList());
+        return sites.isEmpty() ? find() : String.join(" < ", sites);
+    }
+
     /** Returns the call site among frames that are ordered innermost first. */
     String first(Stream<StackFrame> frames) {
         Iterator<StackFrame> iterator = frames.limit(MAX_FRAMES).iterator();

@@ -12,18 +12,18 @@ import org.springframework.transaction.IllegalTransactionStateException;
 /**
  * Reports all options that came from a public constructor, because a copy that lost its idempotency key can have the
  * same arguments as new options. A certain loss always fails. Released programs need the constructors, so outside
- * strict mode any other use is logged, once a day per call site. Thread-safe.
+ * strict mode any other use is logged, once a day per call path. Thread-safe.
  */
 final class ConstructedOptionsGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConstructedOptionsGuard.class);
-    private static final String RISK = "GlobalTransactionOptions came from a constructor, which can drop the"
-            + " idempotency key, saga, snapshot and other options of a copy. ";
-    private static final String REMEDY =
-            "Call the with methods on the original, or on GlobalTransactionOptions.DEFAULTS for new options";
+    private static final String RISK = "GlobalTransactionOptions came from a constructor, where a copy can lose its"
+            + " idempotency key, saga or snapshot, and another operation can inherit them. ";
+    private static final String REMEDY = "Build options from GlobalTransactionOptions.DEFAULTS with the with methods,"
+            + " and call those on the original to copy it. Do not deserialize options";
 
     private final StrictMode mode;
-    private final ExpiringCache<String, Boolean> warned =
+    private final ExpiringCache<ConstructorUse, Boolean> warned =
             new ExpiringCache<>(1000, Duration.ofDays(1), System::nanoTime);
 
     ConstructedOptionsGuard(StrictMode mode) {
@@ -31,26 +31,23 @@ final class ConstructedOptionsGuard {
     }
 
     void check(GlobalTransactionOptions options) {
-        ConstructorUse use = options.snapshot() instanceof ConstructorUse.Source source
-                ? source.constructorUse()
-                : ConstructorUse.NONE;
-        String site = use.callSite();
-        if (site == null) {
+        ConstructorUse use = ConstructorUse.of(options);
+        if (use == null) {
             return;
         }
         if (!use.dropped().isEmpty()) {
-            throw new IllegalTransactionStateException(
-                    "The copy of GlobalTransactionOptions at " + site + " has lost " + use.dropped() + ". " + REMEDY);
+            throw rejection("A copy of GlobalTransactionOptions has lost " + use.dropped() + ". ", use);
         }
-        mode.warnOrFail(
-                () -> warn(options, site),
-                () -> new IllegalTransactionStateException(
-                        RISK + "Strict mode rejects the call at " + site + ". " + REMEDY));
+        mode.warnOrFail(() -> warn(options, use), () -> rejection(RISK + "Strict mode rejects them. ", use));
     }
 
-    private void warn(GlobalTransactionOptions options, String site) {
-        if (warned.putIfAbsent(site, true)) {
-            LOG.warn(RISK + REMEDY + ", name={}, callSite={}", options.name(), site);
+    private static IllegalTransactionStateException rejection(String reason, ConstructorUse use) {
+        return new IllegalTransactionStateException(reason + REMEDY + ". Constructed at " + use.callPath());
+    }
+
+    private void warn(GlobalTransactionOptions options, ConstructorUse use) {
+        if (warned.putIfAbsent(use, true)) {
+            LOG.warn(RISK + REMEDY + ", name={}, callPath={}", options.name(), use.callPath());
         }
     }
 }

@@ -62,7 +62,7 @@ class ConstructedOptionsTest {
 
         assertThat(copy.idempotencyKey()).isNull();
         assertThat(execute(copy, false)).isEqualTo("ran");
-        assertThat(output).contains("can drop the idempotency key", "(ConstructedOptionsTest.java:");
+        assertThat(output).contains("can lose its idempotency key", "(ConstructedOptionsTest.java:");
         assertThatThrownBy(() -> execute(copy, true))
                 .hasMessageContainingAll("Strict mode", "(ConstructedOptionsTest.java:", "with methods");
     }
@@ -80,16 +80,16 @@ class ConstructedOptionsTest {
     }
 
     @Test
-    void eachCallSiteIsLoggedOnce(CapturedOutput output) {
+    void eachCallerOfASharedHelperIsLoggedOnce(CapturedOutput output) {
         ConstructedOptionsGuard guard = new ConstructedOptionsGuard(StrictMode.OFF);
 
-        guard.check(options(null, List.of()));
-        guard.check(options("again", List.of()));
-        guard.check(wholeCopy(SUPPORTS));
+        for (int i = 0; i < 3; i++) {
+            guard.check(options(null, List.of()));
+            guard.check(options(null, List.of()));
+        }
 
-        assertThat(output.getAll())
-                .containsOnlyOnce("ConstructedOptionsTest.options(")
-                .containsOnlyOnce("ConstructedOptionsTest.wholeCopy(");
+        assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
+                .hasSize(2);
     }
 
     @Test
@@ -105,11 +105,20 @@ class ConstructedOptionsTest {
     }
 
     @Test
-    void constructedOptionsExposeOrdinaryListsToSerializers() {
-        GlobalTransactionOptions options = options("plain", List.of());
+    void accessorsReturnListsOfTheJdkWhichSerializersCanRestore() {
+        GlobalTransactionOptions options = wholeCopy(keyed.withLocks("account").withSnapshot("a"));
 
-        assertThat(List.of(options.rollbackFor(), options.noRollbackFor(), options.locks()))
-                .allSatisfy(list -> assertThat(list).hasSameClassAs(List.of()));
+        assertThat(List.of(options.rollbackFor(), options.noRollbackFor(), options.locks(), options.snapshot()))
+                .allSatisfy(list -> assertThat(list.getClass().getPackageName()).isEqualTo("java.util"));
+    }
+
+    @Test
+    void changingAnAccessorsListDoesNotChangeTheOptions() {
+        GlobalTransactionOptions options = keyed.withLocks("account");
+
+        options.locks().set(0, "other");
+
+        assertThat(options.locks()).containsExactly("account");
     }
 
     @Test

@@ -1,0 +1,37 @@
+package dev.concordat.participant;
+
+import dev.concordat.participant.internal.support.WeakIdentityMap;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the names and lists that accessors of {@link GlobalTransactionOptions} returned. Thread-safe. */
+final class ExposedValues {
+
+    private record Origin(List<String> options, Propagation propagation) {}
+
+    private static final WeakIdentityMap<Origin> NAMES = new WeakIdentityMap<>();
+    private static final WeakIdentityMap<GlobalTransactionOptions> LISTS = new WeakIdentityMap<>();
+
+    private ExposedValues() {}
+
+    static String expose(String name, GlobalTransactionOptions owner) {
+        return NAMES.attach(name, new Origin(owner.droppable(), owner.propagation()));
+    }
+
+    /** Returns a copy of a type that serializers know and, unlike {@code List.of()}, never shares an instance. */
+    @SuppressWarnings("unchecked")
+    static <E> List<E> expose(List<E> list, GlobalTransactionOptions owner) {
+        return LISTS.attach(Arrays.asList((E[]) list.toArray()), owner);
+    }
+
+    static @Nullable GlobalTransactionOptions owner(@Nullable List<?> list) {
+        return LISTS.get(list);
+    }
+
+    /** Returns the options of the name's origin, unless another propagation suggests another operation. */
+    static List<String> droppedBy(@Nullable String name, Propagation propagation) {
+        Origin origin = NAMES.get(name);
+        return origin == null || origin.propagation() != propagation ? List.of() : origin.options();
+    }
+}
