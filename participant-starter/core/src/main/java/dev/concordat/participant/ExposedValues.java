@@ -19,10 +19,9 @@ final class ExposedValues {
         return NAMES.attach(name, new Origin(owner.droppable(), owner.propagation()));
     }
 
-    /** Returns a copy of a type that serializers know and, unlike {@code List.of()}, never shares an instance. */
-    @SuppressWarnings("unchecked")
+    /** Returns a new immutable JDK list, which serializers know. The JDK's other empty lists are shared instances. */
     static <E> List<E> expose(List<E> list, GlobalTransactionOptions owner) {
-        return LISTS.attach(Arrays.asList((E[]) list.toArray()), owner);
+        return LISTS.attach(list.isEmpty() ? Arrays.asList() : list.stream().toList(), owner);
     }
 
     static @Nullable GlobalTransactionOptions owner(@Nullable List<?> list) {

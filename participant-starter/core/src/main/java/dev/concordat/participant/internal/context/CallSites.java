@@ -78,7 +78,7 @@ public final class CallSites {
                 .map(CallSites::format)
                 .distinct()
                 .toList());
-        return sites.isEmpty() ? find() : String.join(" < ", sites);
+        return sites.isEmpty() ? "a framework" : String.join(" < ", sites);
     }
 
     /** Returns the call site among frames that are ordered innermost first. */

@@ -1,10 +1,12 @@
 package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.ConstructorUse;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.guard.StrictMode;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -23,7 +25,8 @@ final class ConstructedOptionsGuard {
             + " and call those on the original to copy it. Do not deserialize options";
 
     private final StrictMode mode;
-    private final ExpiringCache<ConstructorUse, Boolean> warned =
+    private final CallSites callSites = new CallSites(List.of());
+    private final ExpiringCache<String, Boolean> warned =
             new ExpiringCache<>(1000, Duration.ofDays(1), System::nanoTime);
 
     ConstructedOptionsGuard(StrictMode mode) {
@@ -46,8 +49,10 @@ final class ConstructedOptionsGuard {
     }
 
     private void warn(GlobalTransactionOptions options, ConstructorUse use) {
-        if (warned.putIfAbsent(use, true)) {
-            LOG.warn(RISK + REMEDY + ", name={}, callPath={}", options.name(), use.callPath());
+        // A request body is constructed before the application is on the stack, so only its user identifies it.
+        String paths = "executedAt=" + callSites.path() + ", constructedAt=" + use.callPath();
+        if (warned.putIfAbsent(paths, true)) {
+            LOG.warn(RISK + REMEDY + ", name={}, {}", options.name(), paths);
         }
     }
 }

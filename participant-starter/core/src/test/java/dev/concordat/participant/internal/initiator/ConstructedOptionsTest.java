@@ -93,6 +93,20 @@ class ConstructedOptionsTest {
     }
 
     @Test
+    void eachUserOfOptionsFromOnePlaceIsLoggedOnce(CapturedOutput output) {
+        ConstructedOptionsGuard guard = new ConstructedOptionsGuard(StrictMode.OFF);
+
+        for (int i = 0; i < 3; i++) {
+            GlobalTransactionOptions deserialized = options(null, List.of());
+            guard.check(deserialized);
+            guard.check(deserialized);
+        }
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
+                .hasSize(2);
+    }
+
+    @Test
     void withMethodsAreNeverReported(CapturedOutput output) {
         GlobalTransactionOptions constructed = options("other", List.of(IOException.class));
         GlobalTransactionOptions derived = SUPPORTS.withName("derived")
@@ -113,12 +127,21 @@ class ConstructedOptionsTest {
     }
 
     @Test
-    void changingAnAccessorsListDoesNotChangeTheOptions() {
+    void accessorsListsAreImmutable() {
         GlobalTransactionOptions options = keyed.withLocks("account");
 
-        options.locks().set(0, "other");
+        assertThatThrownBy(() -> options.locks().set(0, "other")).isInstanceOf(UnsupportedOperationException.class);
+        assertThatThrownBy(() -> options.rollbackFor().add(Error.class))
+                .isInstanceOf(UnsupportedOperationException.class);
+    }
 
-        assertThat(options.locks()).containsExactly("account");
+    @Test
+    void copyOfAListHasNoOrigin() {
+        GlobalTransactionOptions original =
+                SUPPORTS.withIdempotencyKey("key").withRollbackRules(List.of(IOException.class), List.of());
+        GlobalTransactionOptions policy = SUPPORTS.withRollbackRules(original.rollbackFor(), List.of());
+
+        assertThat(execute(options(null, policy.rollbackFor()), false)).isEqualTo("ran");
     }
 
     @Test
