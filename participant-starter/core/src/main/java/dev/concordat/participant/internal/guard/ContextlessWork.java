@@ -49,6 +49,10 @@ public final class ContextlessWork {
         return new ContextlessWork(StrictMode.OFF, true, new CallSites(List.of()));
     }
 
+    public CallSites callSites() {
+        return sites;
+    }
+
     public boolean isStrict() {
         return mode.strict();
     }

@@ -45,7 +45,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.suspender = new LocalTransactionSuspender(managers);
         this.policy = policy;
         this.contextless = contextless;
-        this.constructedOptions = new ConstructedOptionsGuard(new StrictMode(policy.strict()));
+        this.constructedOptions = new ConstructedOptionsGuard(new StrictMode(policy.strict()), contextless.callSites());
     }
 
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */

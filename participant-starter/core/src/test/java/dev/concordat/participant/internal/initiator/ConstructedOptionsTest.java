@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.guard.ContextlessWork;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +74,7 @@ class ConstructedOptionsTest {
         GlobalTransactionOptions original = keyed.withLocks("account").withSaga();
         GlobalTransactionOptions copy = wholeCopy(original);
 
-        new ConstructedOptionsGuard(StrictMode.OFF).check(copy);
+        guard().check(copy);
 
         assertThat(copy).isEqualTo(original);
         assertThat(output).contains("ConstructedOptionsTest.wholeCopy(");
@@ -81,7 +83,7 @@ class ConstructedOptionsTest {
 
     @Test
     void eachCallerOfASharedHelperIsLoggedOnce(CapturedOutput output) {
-        ConstructedOptionsGuard guard = new ConstructedOptionsGuard(StrictMode.OFF);
+        ConstructedOptionsGuard guard = guard();
 
         for (int i = 0; i < 3; i++) {
             guard.check(options(null, List.of()));
@@ -94,7 +96,7 @@ class ConstructedOptionsTest {
 
     @Test
     void eachUserOfOptionsFromOnePlaceIsLoggedOnce(CapturedOutput output) {
-        ConstructedOptionsGuard guard = new ConstructedOptionsGuard(StrictMode.OFF);
+        ConstructedOptionsGuard guard = guard();
 
         for (int i = 0; i < 3; i++) {
             GlobalTransactionOptions deserialized = options(null, List.of());
@@ -104,6 +106,31 @@ class ConstructedOptionsTest {
 
         assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
                 .hasSize(2);
+    }
+
+    @Test
+    void operationsOnOnePathAreLoggedByNameUpToALimit(CapturedOutput output) {
+        ConstructedOptionsGuard guard = guard();
+
+        for (int i = 0; i < 300; i++) {
+            guard.check(options("job" + i / 2, List.of()));
+        }
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
+                .hasSize(100)
+                .last()
+                .asString()
+                .contains("name=job99,");
+    }
+
+    @Test
+    void namesAnApplicationInTheNamespaceOfAFramework(CapturedOutput output) {
+        ConstructedOptionsGuard guard =
+                new ConstructedOptionsGuard(StrictMode.OFF, new CallSites(List.of("java.util")));
+
+        Optional.ofNullable(options(null, List.of())).ifPresent(guard::check);
+
+        assertThat(output).contains("executedAt=java.util.Optional.ifPresent(");
     }
 
     @Test
@@ -263,6 +290,10 @@ class ConstructedOptionsTest {
                 from.prepare(),
                 from.locks(),
                 from.lockWait());
+    }
+
+    private static ConstructedOptionsGuard guard() {
+        return new ConstructedOptionsGuard(StrictMode.OFF, new CallSites(List.of()));
     }
 
     private static String execute(GlobalTransactionOptions options, boolean strict) {
