@@ -71,14 +71,20 @@ public final class CallSites {
         return stack.walk(this::first);
     }
 
-    /** Returns all call sites outside the known frameworks, innermost first. They tell apart a library's callers. */
+    /** Returns the starter's direct caller, whatever it is, and then all its callers outside the known frameworks. */
     public String path() {
-        List<String> sites = stack.walk(frames -> frames.limit(MAX_FRAMES)
-                .filter(frame -> kinds.get(frame.getDeclaringClass()) != Kind.FRAMEWORK)
-                .map(CallSites::format)
-                .distinct()
-                .toList());
-        return sites.isEmpty() ? "a framework" : String.join(" < ", sites);
+        List<StackFrame> callers =
+                stack.walk(frames -> frames.dropWhile(frame -> isStarterClass(frame.getDeclaringClass()))
+                        .limit(MAX_FRAMES)
+                        .toList());
+        Stream<StackFrame> outer =
+                callers.stream().skip(1).filter(frame -> kinds.get(frame.getDeclaringClass()) != Kind.FRAMEWORK);
+        return String.join(
+                " < ",
+                Stream.concat(callers.stream().limit(1), outer)
+                        .map(CallSites::format)
+                        .distinct()
+                        .toList());
     }
 
     /** Returns the call site among frames that are ordered innermost first. */

@@ -6,8 +6,8 @@ import dev.concordat.participant.internal.context.ConstructorUse;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.guard.StrictMode;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -15,7 +15,8 @@ import org.springframework.transaction.IllegalTransactionStateException;
 /**
  * Reports all options that came from a public constructor, because a copy that lost its idempotency key can have the
  * same arguments as new options. A certain loss always fails. Released programs need the constructors, so outside
- * strict mode any other use is logged, once a day per call path and name. Thread-safe.
+ * strict mode any other use is logged. Nothing identifies an operation reliably, so repeats are logged too, up to a
+ * rate limit per call path. Thread-safe.
  */
 final class ConstructedOptionsGuard {
 
@@ -24,15 +25,14 @@ final class ConstructedOptionsGuard {
             + " idempotency key, saga or snapshot, and another operation can inherit them. ";
     private static final String REMEDY = "Use the with methods: on GlobalTransactionOptions.DEFAULTS for another"
             + " operation or a joining call, and on the original for a copy. Do not deserialize options";
-    // Names may vary per request.
-    private static final int MAX_NAMES_PER_PATH = 100;
+    private static final int WARNINGS_PER_MINUTE = 10;
 
     private final StrictMode mode;
     private final CallSites callSites;
-    private final ExpiringCache<String, Set<String>> warned =
-            new ExpiringCache<>(1000, Duration.ofDays(1), System::nanoTime);
+    private final ExpiringCache<String, AtomicInteger> usesByPath;
 
-    ConstructedOptionsGuard(StrictMode mode, CallSites callSites) {
+    ConstructedOptionsGuard(StrictMode mode, CallSites callSites, LongSupplier nanos) {
+        this.usesByPath = new ExpiringCache<>(1000, Duration.ofMinutes(1), nanos);
         this.mode = mode;
         this.callSites = callSites;
     }
@@ -55,13 +55,10 @@ final class ConstructedOptionsGuard {
     private void warn(GlobalTransactionOptions options, ConstructorUse use) {
         // A request body is constructed before the application is on the stack, so only its user identifies it.
         String paths = "executedAt=" + callSites.path() + ", constructedAt=" + use.callPath();
-        if (markLogged(paths, String.valueOf(options.name()))) {
-            LOG.warn(RISK + REMEDY + ", name={}, {}", options.name(), paths);
+        int uses = usesByPath.getOrLoad(paths, AtomicInteger::new).incrementAndGet();
+        if (uses <= WARNINGS_PER_MINUTE) {
+            String limit = uses < WARNINGS_PER_MINUTE ? "" : ". Further uses on this path are not logged this minute";
+            LOG.warn(RISK + REMEDY + "{}, name={}, {}", limit, options.name(), paths);
         }
-    }
-
-    private synchronized boolean markLogged(String paths, String name) {
-        Set<String> names = warned.getOrLoad(paths, HashSet::new);
-        return names.size() < MAX_NAMES_PER_PATH && names.add(name);
     }
 }

@@ -45,7 +45,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.suspender = new LocalTransactionSuspender(managers);
         this.policy = policy;
         this.contextless = contextless;
-        this.constructedOptions = new ConstructedOptionsGuard(new StrictMode(policy.strict()), contextless.callSites());
+        this.constructedOptions =
+                new ConstructedOptionsGuard(new StrictMode(policy.strict()), contextless.callSites(), System::nanoTime);
     }
 
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */

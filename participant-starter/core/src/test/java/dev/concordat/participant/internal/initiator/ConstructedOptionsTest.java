@@ -17,9 +17,11 @@ import dev.concordat.protocol.PrepareMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,9 @@ class ConstructedOptionsTest {
     private static final GlobalTransactionOptions SUPPORTS =
             GlobalTransactionOptions.DEFAULTS.withPropagation(Propagation.SUPPORTS);
 
+    private final AtomicLong nanos = new AtomicLong();
+    private final ConstructedOptionsGuard guard =
+            new ConstructedOptionsGuard(StrictMode.OFF, new CallSites(List.of()), nanos::get);
     private final GlobalTransactionOptions keyed =
             GlobalTransactionOptions.DEFAULTS.withName("pay").withIdempotencyKey("key");
 
@@ -74,7 +79,7 @@ class ConstructedOptionsTest {
         GlobalTransactionOptions original = keyed.withLocks("account").withSaga();
         GlobalTransactionOptions copy = wholeCopy(original);
 
-        guard().check(copy);
+        guard.check(copy);
 
         assertThat(copy).isEqualTo(original);
         assertThat(output).contains("ConstructedOptionsTest.wholeCopy(");
@@ -82,52 +87,39 @@ class ConstructedOptionsTest {
     }
 
     @Test
-    void eachCallerOfASharedHelperIsLoggedOnce(CapturedOutput output) {
-        ConstructedOptionsGuard guard = guard();
-
-        for (int i = 0; i < 3; i++) {
-            guard.check(options(null, List.of()));
-            guard.check(options(null, List.of()));
+    void harmlessOptionsDoNotHideACopyOnTheSamePath(CapturedOutput output) {
+        for (GlobalTransactionOptions original : List.of(SUPPORTS, SUPPORTS.withIdempotencyKey("key"))) {
+            guard.check(options(original.name(), List.of()));
         }
 
-        assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
-                .hasSize(2);
+        assertThat(warnings(output)).hasSize(2);
     }
 
     @Test
-    void eachUserOfOptionsFromOnePlaceIsLoggedOnce(CapturedOutput output) {
-        ConstructedOptionsGuard guard = guard();
-
-        for (int i = 0; i < 3; i++) {
-            GlobalTransactionOptions deserialized = options(null, List.of());
-            guard.check(deserialized);
-            guard.check(deserialized);
+    void busyPathAnnouncesItsLimitAndIsLoggedAgainAfterAMinute(CapturedOutput output) {
+        for (int i = 0; i <= 50; i++) {
+            nanos.set(i < 50 ? 0 : Duration.ofMinutes(1).toNanos());
+            guard.check(options("job" + i, List.of()));
         }
 
-        assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
-                .hasSize(2);
+        assertThat(warnings(output)).hasSize(11).last().asString().contains("name=job50,");
+        assertThat(output.getAll()).containsOnlyOnce("not logged this minute").contains("this minute, name=job9,");
     }
 
     @Test
-    void operationsOnOnePathAreLoggedByNameUpToALimit(CapturedOutput output) {
-        ConstructedOptionsGuard guard = guard();
+    void busyPathDoesNotHideAnotherCallerOrUser(CapturedOutput output) {
+        GlobalTransactionOptions shared = options("shared", List.of());
+        List<GlobalTransactionOptions> uses = new ArrayList<>(Collections.nCopies(50, shared));
+        uses.add(options("other", List.of()));
 
-        for (int i = 0; i < 300; i++) {
-            guard.check(options("job" + i / 2, List.of()));
-        }
+        uses.forEach(guard::check);
+        guard.check(shared);
 
-        assertThat(output.getAll().lines().filter(line -> line.contains("came from a constructor")))
-                .hasSize(100)
-                .last()
-                .asString()
-                .contains("name=job99,");
+        assertThat(warnings(output)).hasSize(12);
     }
 
     @Test
-    void namesAnApplicationInTheNamespaceOfAFramework(CapturedOutput output) {
-        ConstructedOptionsGuard guard =
-                new ConstructedOptionsGuard(StrictMode.OFF, new CallSites(List.of("java.util")));
-
+    void namesADirectCallerThatLooksLikeAFramework(CapturedOutput output) {
         Optional.ofNullable(options(null, List.of())).ifPresent(guard::check);
 
         assertThat(output).contains("executedAt=java.util.Optional.ifPresent(");
@@ -292,8 +284,8 @@ class ConstructedOptionsTest {
                 from.lockWait());
     }
 
-    private static ConstructedOptionsGuard guard() {
-        return new ConstructedOptionsGuard(StrictMode.OFF, new CallSites(List.of()));
+    private static Stream<String> warnings(CapturedOutput output) {
+        return output.getAll().lines().filter(line -> line.contains("came from a constructor"));
     }
 
     private static String execute(GlobalTransactionOptions options, boolean strict) {
