@@ -14,15 +14,15 @@ import org.springframework.transaction.IllegalTransactionStateException;
 
 /**
  * Reports all options that came from a public constructor, because a copy that lost its idempotency key can have the
- * same arguments as new options. A certain loss always fails. Released programs need the constructors, so outside
- * strict mode any other use is logged. Nothing identifies an operation reliably, so repeats are logged too, up to a
- * rate limit per call path. Thread-safe.
+ * same arguments as new options. A recognized copy that lacks an option always fails. Released programs need the
+ * constructors, so outside strict mode any other use is logged. Nothing identifies an operation reliably, so repeats
+ * are logged too, up to a rate limit per call path. Thread-safe.
  */
 final class ConstructedOptionsGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConstructedOptionsGuard.class);
-    private static final String RISK = "GlobalTransactionOptions came from a constructor, where a copy can lose its"
-            + " idempotency key, saga or snapshot, and another operation can inherit them. ";
+    private static final String RISK =
+            "A copy can lose its idempotency key, saga or snapshot, and another operation can inherit them. ";
     private static final String REMEDY = "Use the with methods: on GlobalTransactionOptions.DEFAULTS for another"
             + " operation or a joining call, and on the original for a copy. Do not deserialize options";
     private static final int WARNINGS_PER_MINUTE = 10;
@@ -45,7 +45,10 @@ final class ConstructedOptionsGuard {
         if (!use.dropped().isEmpty()) {
             throw rejection("A copy of GlobalTransactionOptions has lost " + use.dropped() + ". ", use);
         }
-        mode.warnOrFail(() -> warn(options, use), () -> rejection(RISK + "Strict mode rejects them. ", use));
+        mode.warnOrFail(
+                () -> warn(options, use),
+                () -> rejection(
+                        "Strict mode rejects GlobalTransactionOptions that came from a constructor. " + RISK, use));
     }
 
     private static IllegalTransactionStateException rejection(String reason, ConstructorUse use) {
@@ -54,11 +57,18 @@ final class ConstructedOptionsGuard {
 
     private void warn(GlobalTransactionOptions options, ConstructorUse use) {
         // A request body is constructed before the application is on the stack, so only its user identifies it.
-        String paths = "executedAt=" + callSites.path() + ", constructedAt=" + use.callPath();
-        int uses = usesByPath.getOrLoad(paths, AtomicInteger::new).incrementAndGet();
+        String executedAt = callSites.path();
+        int uses = usesByPath
+                .getOrLoad(executedAt + use.callPath(), AtomicInteger::new)
+                .incrementAndGet();
         if (uses <= WARNINGS_PER_MINUTE) {
-            String limit = uses < WARNINGS_PER_MINUTE ? "" : ". Further uses on this path are not logged this minute";
-            LOG.warn(RISK + REMEDY + "{}, name={}, {}", limit, options.name(), paths);
+            LOG.warn(
+                    "GlobalTransactionOptions came from a constructor. " + RISK + REMEDY
+                            + ", name={}, omittingMoreThisMinute={}, executedAt={}, constructedAt={}",
+                    options.name(),
+                    uses == WARNINGS_PER_MINUTE,
+                    executedAt,
+                    use.callPath());
         }
     }
 }

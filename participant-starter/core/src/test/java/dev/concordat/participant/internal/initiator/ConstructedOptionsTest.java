@@ -103,7 +103,9 @@ class ConstructedOptionsTest {
         }
 
         assertThat(warnings(output)).hasSize(11).last().asString().contains("name=job50,");
-        assertThat(output.getAll()).containsOnlyOnce("not logged this minute").contains("this minute, name=job9,");
+        assertThat(output.getAll())
+                .containsOnlyOnce("omittingMoreThisMinute=true")
+                .contains("name=job9, omittingMoreThisMinute=true");
     }
 
     @Test
