@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the application's call site on the current stack: the innermost frame of an application class, or else of a
- * class outside the known frameworks. The search stops at the first application frame and covers at most the {@value
+ * class outside the known frameworks. {@link #find} stops at the first application frame and covers at most the {@value
  * #MAX_FRAMES} innermost frames. Each class is classified once, and a search takes a few microseconds. Thread-safe.
  */
 public final class CallSites {

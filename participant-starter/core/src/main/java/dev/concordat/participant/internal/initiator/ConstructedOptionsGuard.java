@@ -56,7 +56,7 @@ final class ConstructedOptionsGuard {
     }
 
     private void warn(GlobalTransactionOptions options, ConstructorUse use) {
-        // A request body is constructed before the application is on the stack, so only its user identifies it.
+        // Spring deserializes a request body before it calls the controller, so the constructor's path is not enough.
         String executedAt = callSites.path();
         int uses = usesByPath
                 .getOrLoad(executedAt + use.callPath(), AtomicInteger::new)

@@ -128,6 +128,16 @@ class ConstructedOptionsTest {
     }
 
     @Test
+    void namesOuterCallersInTheApplicationsPackages(CapturedOutput output) {
+        ConstructedOptionsGuard inJavaUtil =
+                new ConstructedOptionsGuard(StrictMode.OFF, new CallSites(List.of("java.util")), nanos::get);
+
+        Optional.ofNullable(options(null, List.of())).ifPresent(options -> inJavaUtil.check(options));
+
+        assertThat(output).contains(" < java.util.Optional.ifPresent(");
+    }
+
+    @Test
     void withMethodsAreNeverReported(CapturedOutput output) {
         GlobalTransactionOptions constructed = options("other", List.of(IOException.class));
         GlobalTransactionOptions derived = SUPPORTS.withName("derived")
