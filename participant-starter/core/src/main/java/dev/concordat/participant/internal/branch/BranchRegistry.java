@@ -122,7 +122,7 @@ public final class BranchRegistry {
                 || !list().hasWorkOnlyIn(branch)) {
             return false;
         }
-        localBranches.recordHeldVote(branch, Vote.READ_ONLY, null);
+        localBranches.recordHeldVote(branch, Vote.READ_ONLY, null, false);
         seal();
         return true;
     }
@@ -178,13 +178,13 @@ public final class BranchRegistry {
         if (list().exceedsBranchLimit()) {
             causes.add(ExceededLimit.branches());
         }
-        if (!held.isEmpty() && branches.values().stream().anyMatch(Lost.class::isInstance)) {
-            setRollbackOnly(
-                    "lost-call",
-                    "a call ended without a usable response, and it may have written in a"
-                            + " held local transaction, from which its work cannot be removed");
-        }
         missingWork.reportTo(causes);
+        branches.forEach((branch, state) -> {
+            if (state instanceof Lost || lifecycle.isOpenCall(branch)) {
+                held.recordLostCall();
+            }
+        });
+        held.findFailedWork().ifPresent(causes::add);
         lifecycle.seal();
     }
 
@@ -222,6 +222,11 @@ public final class BranchRegistry {
     /** Whether a branch may be prepared that a commit does not include, here or in a nested call. */
     public synchronized boolean hasLeftOutBranches() {
         return calls.mayHaveUnnamedBranches() || !leftOutIds().isEmpty();
+    }
+
+    /** Whether the response of this sealed registry reports failed work in held branches. */
+    public synchronized boolean reportsFailedWork() {
+        return held.notice().isPresent();
     }
 
     /** Returns the ids of the lost calls and of the known branches that a commit does not include. */

@@ -19,6 +19,7 @@ record BranchReport(@Nullable BranchId ownBranch, BranchList list, boolean locke
 
     private static final String LEFT_OUT_SUFFIX = ".x";
     private static final String LOCKED_SUFFIX = ".l";
+    private static final String FAILED_WORK_SUFFIX = ".f";
 
     /** Returns the header of a successful response; {@code refusal} is the reason why the call cannot commit, if any. */
     BranchesHeader ofSuccess(@Nullable String refusal, boolean hasLeftOut) {
@@ -47,6 +48,8 @@ record BranchReport(@Nullable BranchId ownBranch, BranchList list, boolean locke
         if (locked) {
             unusedId(LOCKED_SUFFIX).ifPresent(id -> entries.add(Entry.locked(id, list.self())));
         }
+        list.held().notice().ifPresent(notice -> unusedId(FAILED_WORK_SUFFIX)
+                .ifPresent(id -> entries.add(new Entry(id, list.self(), Vote.READ_ONLY, null, notice))));
         return new BranchesHeader(entries);
     }
 

@@ -175,7 +175,7 @@ public final class CallBranches {
                 mayHaveUnnamedBranches = true;
                 continue;
             }
-            if (entry.isLocked()) {
+            if (entry.isLocked() || held.recordNotice(entry)) {
                 continue;
             }
             Vote vote = entry.vote();
@@ -199,6 +199,7 @@ public final class CallBranches {
     private void recordFailure(BranchesHeader header) {
         for (Entry entry : header.branches()) {
             mayHaveUnnamedBranches |= entry.isLeftOut();
+            held.recordNotice(entry);
             if (entry.vote() == null) {
                 held.recordFailure(entry).ifPresent(causes::add);
             } else if (entry.vote() != Vote.READ_ONLY) {

@@ -60,6 +60,7 @@ public final class Conversation {
 
     private final Deque<Call> activeCalls = new ArrayDeque<>();
     private final Set<Call> completedCalls = new LinkedHashSet<>();
+    private final Set<Call> enteredAfterNestedCall = new LinkedHashSet<>();
     private @Nullable String rollbackReason;
     private @Nullable String endReason;
     private @Nullable Vote vote;
@@ -80,6 +81,9 @@ public final class Conversation {
             rollbackReason = "call " + call.branchId() + " was delivered twice";
             return new EntryResult.Refused(rollbackReason);
         }
+        if (completedCalls.stream().anyMatch(call::contains)) {
+            enteredAfterNestedCall.add(call);
+        }
         activeCalls.addLast(call);
         return new EntryResult.Entered();
     }
@@ -99,7 +103,15 @@ public final class Conversation {
         }
         if (keepWork) {
             completedCalls.add(call);
+        } else if (enteredAfterNestedCall.contains(call)) {
+            setRollbackOnly(
+                    "call " + call.branchId() + " failed, and the work of a nested call precedes its savepoint");
         }
+    }
+
+    /** Whether a call other than the initiator has left work. */
+    public boolean hasIncomingCalls() {
+        return completedCalls.stream().anyMatch(call -> call.branchId() != null);
     }
 
     /** Whether this call is active in the conversation. */

@@ -4,6 +4,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,13 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tracks the held branches that one context knows of, and the instances that hold them. Many calls share a held branch,
  * and the work of a single call cannot be removed afterwards, so a report that would require this aborts the
- * transaction. Not thread-safe.
+ * transaction. Only the initiator knows all held branches, so callees report failed work to it. Not thread-safe.
  */
 final class HeldBranches {
+
+    private static final String NOTICE = "failed-work ";
+    private static final String ANY = "*";
 
     private record Holder(ParticipantName participant, String instance) {
 
@@ -33,6 +38,10 @@ final class HeldBranches {
     private final Map<BranchId, Holder> held = new LinkedHashMap<>();
     private final Map<BranchId, Holder> leftOut = new LinkedHashMap<>();
     private final Set<BranchId> heldLocally = new LinkedHashSet<>();
+    private final Set<BranchId> votedWithCalls = new LinkedHashSet<>();
+
+    /** The ids of the branches that may contain work of a failed call. A lost call may have reached {@link #ANY}. */
+    private final Set<String> withFailedWork = new LinkedHashSet<>();
 
     /** Records that work of this context is in a branch that this instance holds. */
     Optional<AbortCause> recordJoin(BranchId branch, ParticipantName self, String instance) {
@@ -48,7 +57,7 @@ final class HeldBranches {
         Holder reported = holder(entry);
         Holder previous = held.putIfAbsent(entry.branch(), reported);
         if (leftOut.containsKey(entry.branch())) {
-            return Optional.of(failedWorkCause(entry));
+            return Optional.of(failedWorkCause(entry.branch()));
         }
         return previous == null || previous.equals(reported)
                 ? Optional.empty()
@@ -61,23 +70,65 @@ final class HeldBranches {
     /** Records a held branch that a failed call reported. A branch that began with that call is left out. */
     Optional<AbortCause> recordFailure(Entry entry) {
         leftOut.put(entry.branch(), holder(entry));
-        return held.containsKey(entry.branch()) ? Optional.of(failedWorkCause(entry)) : Optional.empty();
+        withFailedWork.add(entry.branch().value());
+        return held.containsKey(entry.branch()) ? Optional.of(failedWorkCause(entry.branch())) : Optional.empty();
+    }
+
+    /** Records a call whose work is unknown. */
+    void recordLostCall() {
+        withFailedWork.add(ANY);
+    }
+
+    /** Records the entry if it is a callee's {@link #notice()}, and returns whether it is. */
+    boolean recordNotice(Entry entry) {
+        String cause = entry.cause();
+        if (entry.vote() != Vote.READ_ONLY || cause == null || !cause.startsWith(NOTICE)) {
+            return false;
+        }
+        withFailedWork.addAll(List.of(cause.substring(NOTICE.length()).split(" ", -1)));
+        return true;
+    }
+
+    /** Returns the cause of the entry that reports failed work to the caller, except work that this context can undo. */
+    Optional<String> notice() {
+        Set<String> ids = new LinkedHashSet<>(withFailedWork);
+        heldLocally.forEach(branch -> ids.remove(branch.value()));
+        String text = NOTICE + String.join(" ", ids);
+        return ids.isEmpty() ? Optional.empty() : Optional.of(text.length() > Entry.MAX_CAUSE ? NOTICE + ANY : text);
+    }
+
+    /** Returns why the branches cannot commit, if one of them may contain work of a failed or lost call. */
+    Optional<AbortCause> findFailedWork() {
+        if (withFailedWork.contains(ANY) && !(held.isEmpty() && votedWithCalls.isEmpty())) {
+            return Optional.of(new AbortCause(
+                    "lost-call",
+                    "a call, here or in a called service, ended without a usable response, and it may have written in a"
+                            + " held local transaction, from which its work cannot be removed"));
+        }
+        return Stream.concat(held.keySet().stream(), votedWithCalls.stream())
+                .filter(branch -> withFailedWork.contains(branch.value()))
+                .findFirst()
+                .map(this::failedWorkCause);
     }
 
     private static Holder holder(Entry entry) {
         return new Holder(entry.participant(), String.valueOf(entry.instance()));
     }
 
-    private static AbortCause failedWorkCause(Entry entry) {
+    private AbortCause failedWorkCause(BranchId branch) {
+        Holder holder = held.get(branch);
         return new AbortCause(
                 "held-with-failed-work",
-                "branch " + entry.branch() + " of " + entry.participant()
+                "branch " + branch + " of " + (holder == null ? "the initiator" : holder.participant())
                         + " is held open for several calls, and the work of a failed call cannot be removed from it");
     }
 
-    /** Records that the branch has voted and is no longer held open. */
-    void recordVote(BranchId branch) {
+    /** Records that the branch has voted and is no longer held open; {@code hasCalls} if incoming calls have work in it. */
+    void recordVote(BranchId branch, boolean hasCalls) {
         held.remove(branch);
+        if (hasCalls) {
+            votedWithCalls.add(branch);
+        }
     }
 
     boolean isEmpty() {

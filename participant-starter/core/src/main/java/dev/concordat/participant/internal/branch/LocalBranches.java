@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.internal.branch.RegisteredBranch.Joined;
 import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Lost;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Missing;
 import dev.concordat.participant.internal.branch.RegisteredBranch.RolledBack;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Voted;
@@ -134,10 +135,15 @@ public final class LocalBranches {
      * Records the vote of a branch that this process held open for this context.
      *
      * @param cause the reason for the refusal; ignored for other votes
+     * @param hasCalls whether incoming calls have left work in it
      */
-    public void recordHeldVote(BranchId branch, Vote vote, @Nullable String cause) {
+    public void recordHeldVote(BranchId branch, Vote vote, @Nullable String cause, boolean hasCalls) {
         synchronized (registry) {
-            held.recordVote(branch);
+            held.recordVote(branch, hasCalls);
+            // A call to this service may have begun the branch, which then has the id of that call.
+            if (branches.get(branch) instanceof Lost || lifecycle.isOpenCall(branch)) {
+                held.recordLostCall();
+            }
             branches.put(branch, new Voted(self, vote));
             if (vote == Vote.REFUSED) {
                 causes.add("vote-refused", "branch " + branch + " of " + self + " refused: " + cause);

@@ -23,8 +23,9 @@ public interface HeldEnlistment {
      * The vote of a held transaction.
      *
      * @param detail the reason, if the vote is a refusal
+     * @param hasCalls whether incoming calls have left work in it
      */
-    record VoteResult(BranchId branch, Vote vote, @Nullable String detail) {}
+    record VoteResult(BranchId branch, Vote vote, @Nullable String detail, boolean hasCalls) {}
 
     /**
      * Ends the enlistment, keeps its work and prepares the whole held transaction, because no further calls will join

@@ -100,7 +100,7 @@ public final class Initiator {
             // Prepare the branches that this process holds, so that they need no voting round.
             scope.enlistments().prepareAll().forEach(result -> scope.branches()
                     .local()
-                    .recordHeldVote(result.branch(), result.vote(), result.detail()));
+                    .recordHeldVote(result.branch(), result.vote(), result.detail(), result.hasCalls()));
         }
         if (Completion.of(scope).stream().anyMatch(Completion::finishLocally)) {
             return;

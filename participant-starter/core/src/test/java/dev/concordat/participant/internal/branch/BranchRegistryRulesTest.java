@@ -238,7 +238,8 @@ class BranchRegistryRulesTest {
                     .containsExactly(
                             new Entry(new BranchId("4.2"), LEDGER, Vote.REFUSED),
                             new Entry(new BranchId("4.4"), LEDGER, Vote.REFUSED),
-                            new Entry(new BranchId("4.5"), LEDGER, Vote.REFUSED));
+                            new Entry(new BranchId("4.5"), LEDGER, Vote.REFUSED),
+                            new Entry(new BranchId("4.f"), BANK, Vote.READ_ONLY, null, "failed-work *"));
         }
 
         @Test

@@ -154,7 +154,8 @@ class BranchRegistryTest {
 
         assertThat(call.sealAndReport().format())
                 .isEqualTo("\"4\";participant=\"bank\";vote=refused;cause=\"no answer\","
-                        + " \"4.1\";participant=\"ledger\";vote=refused");
+                        + " \"4.1\";participant=\"ledger\";vote=refused,"
+                        + " \"4.f\";participant=\"bank\";vote=read-only;cause=\"failed-work *\"");
     }
 
     @Nested

@@ -127,7 +127,31 @@ class HeldBranchesTest {
         call.calls().recordErrorResponse(call.calls().open(), held("4.1", "i-2"));
 
         assertThat(call.sealAndReportFailure(List.of()).branches())
-                .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
+                .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"), notice("failed-work 4.1"));
+    }
+
+    @Test
+    void noticeNamesAnyBranchIfTheIdsDoNotFit() {
+        BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
+        for (int i = 1; i <= 40; i++) {
+            call.calls().recordErrorResponse(call.calls().open(), held("4." + i + ".1.1.1.1.1.1", "i-2"));
+        }
+
+        assertThat(call.sealAndReport().branches()).contains(notice("failed-work *"));
+    }
+
+    @Test
+    void noticeAloneDoesNotPreventACommitAndIsNotListed() {
+        Entry prepared = new Entry(new BranchId("1"), LEDGER, Vote.PREPARED);
+        Entry notice = new Entry(new BranchId("1.f"), LEDGER, Vote.READ_ONLY, null, "failed-work *");
+        registry.calls().recordResponse(registry.calls().open(), new BranchesHeader(List.of(prepared, notice)));
+
+        assertThat(registry.sealForCompletion())
+                .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "ledger", "prepared", null))));
+    }
+
+    private static Entry notice(String cause) {
+        return new Entry(new BranchId("4.f"), BANK, Vote.READ_ONLY, null, cause);
     }
 
     @Test

@@ -27,7 +27,7 @@ class HeldEnlistmentsTest {
         scope.enlistments().add(new HeldEnlistment() {
             @Override
             public VoteResult vote() {
-                return new VoteResult(new BranchId(name), Vote.PREPARED, null);
+                return new VoteResult(new BranchId(name), Vote.PREPARED, null, false);
             }
 
             @Override

@@ -88,7 +88,7 @@ class CompletionTest {
         @Override
         public VoteResult vote() {
             ends.add("voted");
-            return new VoteResult(branch, vote, detail);
+            return new VoteResult(branch, vote, detail, false);
         }
 
         @Override

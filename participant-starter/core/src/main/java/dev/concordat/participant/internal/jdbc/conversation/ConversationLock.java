@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Lets the calls and units of work of a held transaction take turns, by the rules of {@link Conversation}. Thread-safe. */
 final class ConversationLock {
@@ -54,12 +55,7 @@ final class ConversationLock {
     }
 
     BranchRefusedException refusal() {
-        lock.lock();
-        try {
-            return refusal(String.valueOf(conversation.endReason()));
-        } finally {
-            lock.unlock();
-        }
+        return locked(() -> refusal(String.valueOf(conversation.endReason())));
     }
 
     BranchRefusedException refusal(String reason) {
@@ -142,12 +138,7 @@ final class ConversationLock {
     }
 
     boolean hasTurn(HeldWork work) {
-        lock.lock();
-        try {
-            return work.equals(activeWork.peekLast()) && conversation.isInnermost(callOf(work.scope()));
-        } finally {
-            lock.unlock();
-        }
+        return locked(() -> work.equals(activeWork.peekLast()) && conversation.isInnermost(callOf(work.scope())));
     }
 
     private static Call callOf(BranchScope scope) {
@@ -156,12 +147,7 @@ final class ConversationLock {
 
     /** Returns the number of nested calls and nested units of work that have succeeded. */
     int nestedCommitCount() {
-        lock.lock();
-        try {
-            return nestedCommitCount;
-        } finally {
-            lock.unlock();
-        }
+        return locked(() -> nestedCommitCount);
     }
 
     /** Ends the work's turn. Nested work that is kept is counted before the enclosing work can roll back. */
@@ -179,9 +165,17 @@ final class ConversationLock {
     }
 
     boolean hasActiveWork(CallEnlistment enlistment) {
+        return locked(() -> activeWork.stream().anyMatch(work -> work.scope().equals(enlistment.scope())));
+    }
+
+    boolean hasIncomingCalls() {
+        return locked(conversation::hasIncomingCalls);
+    }
+
+    private <T> T locked(Supplier<T> query) {
         lock.lock();
         try {
-            return activeWork.stream().anyMatch(work -> work.scope().equals(enlistment.scope()));
+            return query.get();
         } finally {
             lock.unlock();
         }

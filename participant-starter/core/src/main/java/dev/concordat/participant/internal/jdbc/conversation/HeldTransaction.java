@@ -103,6 +103,10 @@ final class HeldTransaction {
         return conversationLock.isRestartable();
     }
 
+    boolean hasIncomingCalls() {
+        return conversationLock.hasIncomingCalls();
+    }
+
     /** Sets the scheduled task that ends the transaction at its timeout. */
     void setTimer(Future<?> timeoutTask) {
         timer = timeoutTask;

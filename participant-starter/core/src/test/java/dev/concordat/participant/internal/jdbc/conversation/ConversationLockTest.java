@@ -107,7 +107,7 @@ class ConversationLockTest {
         initiator.enlistments().prepareAll().forEach(vote -> initiator
                 .branches()
                 .local()
-                .recordHeldVote(vote.branch(), vote.vote(), vote.detail()));
+                .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
 
         assertThat(initiator.branches().sealForCompletion())
                 .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
