@@ -158,12 +158,10 @@ record BranchList(
     }
 
     private boolean mayBePrepared() {
-        return mayHaveUnnamedBranches
+        return hasUnlisted()
                 || !held.isEmpty()
-                || !held.leftOut().isEmpty()
                 || branches.values().stream()
-                        .anyMatch(state -> state instanceof Lost
-                                || state.mayBePreparedAt(self).isPresent());
+                        .anyMatch(state -> state.mayBePreparedAt(self).isPresent());
     }
 
     private ParticipantName participantOf(RegisteredBranch state) {

@@ -31,7 +31,7 @@ public final class OpenTasks {
     private final Condition changed = lock.newCondition();
     private final Set<CapturedContext> open = new LinkedHashSet<>();
     private boolean closed;
-    private boolean used;
+    private volatile boolean used;
     private volatile boolean released;
 
     OpenTasks(BranchRegistry registry, LongSupplier nanosToDeadline) {
@@ -52,12 +52,7 @@ public final class OpenTasks {
 
     /** Returns whether any task was ever submitted. */
     public boolean wasAnySubmitted() {
-        lock.lock();
-        try {
-            return used;
-        } finally {
-            lock.unlock();
-        }
+        return used;
     }
 
     /** Marks all open tasks as having done transactional work, because it is unknown which of them did. */

@@ -65,7 +65,8 @@ final class CallEnlistment implements HeldEnlistment {
         held.leave(this, Outcome.KEPT);
         OnePhaseCommit.of(scope).ifPresent(state -> held.transaction().allowOnePhase(state));
         VoteOutcome result = held.vote();
-        return new VoteResult(held.key().branch(), result.vote(), result.detail(), held.hasIncomingCalls());
+        boolean hasCalls = held.conversation().hasIncomingCalls();
+        return new VoteResult(held.key().branch(), result.vote(), result.detail(), hasCalls);
     }
 
     @Override

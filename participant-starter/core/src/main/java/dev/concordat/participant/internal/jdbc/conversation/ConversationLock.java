@@ -69,8 +69,7 @@ final class ConversationLock {
     CallEnlistment acquire(HeldWork work, Function<Call, CallEnlistment> factory) {
         BranchScope scope = work.scope();
         Call call = callOf(scope);
-        lock.lock();
-        try {
+        return locked(() -> {
             while (true) {
                 checkOpen();
                 CallEnlistment enlistment = enlistments.get(scope);
@@ -87,9 +86,7 @@ final class ConversationLock {
                 }
                 await(work);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private boolean tryEnter(Call call) {
@@ -152,16 +149,12 @@ final class ConversationLock {
 
     /** Ends the work's turn. Nested work that is kept is counted before the enclosing work can roll back. */
     void release(HeldWork work, boolean kept) {
-        lock.lock();
-        try {
+        update(() -> {
             activeWork.remove(work);
             if (kept && !activeWork.isEmpty()) {
                 nestedCommitCount++;
             }
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     boolean hasActiveWork(CallEnlistment enlistment) {
@@ -172,31 +165,18 @@ final class ConversationLock {
         return locked(conversation::hasIncomingCalls);
     }
 
-    private <T> T locked(Supplier<T> query) {
-        lock.lock();
-        try {
-            return query.get();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     VoteAction requestVote() {
-        lock.lock();
-        try {
+        return locked(() -> {
             VoteAction action = conversation.requestVote();
             closed = true;
             changed.signalAll();
             return action;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Records that a call has returned, and whether its work is kept. */
     void leave(CallEnlistment enlistment, boolean keepWork) {
-        lock.lock();
-        try {
+        update(() -> {
             enlistments.remove(enlistment.scope());
             if (conversation.isActive(enlistment.call())) {
                 conversation.leave(enlistment.call(), keepWork);
@@ -204,30 +184,38 @@ final class ConversationLock {
             if (keepWork && enlistment.call().branchId() != null) {
                 nestedCommitCount++;
             }
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     void recordVote(Vote vote) {
-        lock.lock();
-        try {
-            conversation.recordVote(vote);
-        } finally {
-            lock.unlock();
-        }
+        update(() -> conversation.recordVote(vote));
     }
 
     /** Refuses all further work; returns true if the caller must roll back the transaction. */
     boolean end(String reason, boolean noWorkLost) {
-        lock.lock();
-        try {
+        return locked(() -> {
             boolean wasOpen = conversation.end(reason);
             restartable |= wasOpen && noWorkLost;
             closed = true;
             changed.signalAll();
             return wasOpen;
+        });
+    }
+
+    private <T> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void update(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            changed.signalAll();
         } finally {
             lock.unlock();
         }

@@ -55,11 +55,6 @@ final class HeldConnection {
         return !expected.modified() && Objects.equals(expected.schema(), session.schema());
     }
 
-    /** Records a session change that outlives the transaction. */
-    void markSessionModified() {
-        borrowed.discardOnClose();
-    }
-
     /** Waits for exclusive use of the connection. The same thread must call {@link #unlock()}. */
     void lock() {
         lock.lock();
@@ -108,7 +103,6 @@ final class HeldConnection {
 
     /** Returns the connection to its pool as it was borrowed, or aborts it if it has session state that cannot be undone. */
     void release() {
-
         try {
             borrowed.close();
         } catch (SQLException e) {

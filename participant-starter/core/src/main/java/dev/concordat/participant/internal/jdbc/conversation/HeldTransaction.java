@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.context.HeldEnlistment;
@@ -8,7 +7,6 @@ import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.spi.VoteOutcome;
-import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -83,10 +81,6 @@ final class HeldTransaction {
         }
     }
 
-    void markSessionModified() {
-        heldConnection.markSessionModified();
-    }
-
     Duration age() {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
@@ -103,8 +97,8 @@ final class HeldTransaction {
         return conversationLock.isRestartable();
     }
 
-    boolean hasIncomingCalls() {
-        return conversationLock.hasIncomingCalls();
+    ConversationLock conversation() {
+        return conversationLock;
     }
 
     /** Sets the scheduled task that ends the transaction at its timeout. */
@@ -119,14 +113,6 @@ final class HeldTransaction {
         }
     }
 
-    void checkOpen() {
-        conversationLock.checkOpen();
-    }
-
-    BranchRefusedException refusal() {
-        return conversationLock.refusal();
-    }
-
     /** Waits for the work's turn and begins it. The turn lasts until {@link #commitWork} or {@link #rollBackWork}. */
     void begin(HeldWork work) throws SQLException {
         CallEnlistment enlistment = conversationLock.acquire(
@@ -137,7 +123,7 @@ final class HeldTransaction {
             try {
                 String savepoint = savepoints.begin(HeldTransactions.sessionMark(instance()), work.isReadOnly());
                 enlistment.recordStart(savepoint);
-                work.recordStart(savepoint, nestedCommitCount());
+                work.recordStart(savepoint, conversationLock.nestedCommitCount());
             } finally {
                 unlockConnection();
             }
@@ -157,7 +143,7 @@ final class HeldTransaction {
             heldConnection.lock();
             if (conversationLock.hasEnded()) {
                 heldConnection.unlock();
-                throw refusal();
+                throw conversationLock.refusal();
             }
             // A nested call that entered before the connection was free sets its savepoint next, and this statement
             // would come after that savepoint.
@@ -176,11 +162,6 @@ final class HeldTransaction {
         heldConnection.unlock();
     }
 
-    /** Returns the number of nested calls and nested units of work that have succeeded. */
-    int nestedCommitCount() {
-        return conversationLock.nestedCommitCount();
-    }
-
     /** Completes the work successfully and keeps its changes in the held transaction. */
     void commitWork(HeldWork work) throws SQLException {
         boolean kept = false;
@@ -189,7 +170,7 @@ final class HeldTransaction {
             if (transaction.openBranch().hasEnded()) {
                 work.markEndedExternally();
                 abort("it was ended by SQL");
-                throw refusal();
+                throw conversationLock.refusal();
             }
             Optional<SQLException> failure = transaction.openBranch().failure();
             if (failure.isPresent()) {
@@ -220,7 +201,7 @@ final class HeldTransaction {
     /** Rolls back to the savepoint. If the work cannot be undone separately, rolls back the whole transaction. */
     private void rollBackTo(@Nullable String savepoint) throws SQLException {
         if (savepoint == null) {
-            abort("the work that began it was rolled back", nestedCommitCount() == 0);
+            abort("the work that began it was rolled back", conversationLock.nestedCommitCount() == 0);
             return;
         }
         try {
@@ -300,13 +281,6 @@ final class HeldTransaction {
             heldConnection.rollBack();
             return new VoteOutcome(Vote.REFUSED, refusal.reason());
         }
-        if (action instanceof VoteAction.PrepareTransaction) {
-            return prepare();
-        }
-        throw new IllegalStateException("nothing to be carried out: " + action);
-    }
-
-    private VoteOutcome prepare() {
         heldConnection.lock();
         try {
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
@@ -339,7 +313,6 @@ final class HeldTransaction {
 
     @Override
     public String toString() {
-        TransactionId id = key().transaction();
-        return "branch " + key().branch() + " of " + id;
+        return "branch " + key().branch() + " of " + key().transaction();
     }
 }

@@ -96,7 +96,7 @@ public final class HeldWork extends LocalBranch {
 
     @Override
     public void inspectSql(@Nullable String sql) throws SQLException {
-        held.checkOpen();
+        held.conversation().checkOpen();
         super.inspectSql(sql);
         if (sql == null) {
             return;
@@ -104,7 +104,8 @@ public final class HeldWork extends LocalBranch {
         SqlTraits traits = transaction().driver().rules().traits(sql);
         appearsReadOnly &= traits.likelyReadOnly();
         if (traits.setsSessionState()) {
-            held.markSessionModified();
+            // The change outlives the transaction.
+            borrowed().discardOnClose();
         }
         rollsBackNext |= traits.rollsBackToSavepoint();
     }
@@ -115,7 +116,7 @@ public final class HeldWork extends LocalBranch {
      * nested work may still succeed during the wait for it.
      */
     public void onRollback() {
-        if (held.nestedCommitCount() != initialNestedCommits) {
+        if (held.conversation().nestedCommitCount() != initialNestedCommits) {
             scope().branches()
                     .setRollbackOnly(
                             "undone-inner-work",
@@ -162,7 +163,7 @@ public final class HeldWork extends LocalBranch {
     public BranchRefusedException onEndedExternally() {
         if (held.hasEnded()) {
             scope().branches().local().recordVote(id(), Vote.REFUSED);
-            return held.refusal();
+            return held.conversation().refusal();
         }
         held.abort("it was ended by SQL");
         return super.onEndedExternally();

@@ -78,7 +78,7 @@ class HeldConnectionTest {
 
     @Test
     void connectionWithSessionStateSetBySqlIsAborted() throws SQLException {
-        held.markSessionModified();
+        held.borrowed().discardOnClose();
 
         held.release();
 
