@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.discovery.ServiceRegistry;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
+import dev.concordat.participant.internal.incoming.EarlierExecutions;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
@@ -197,7 +198,8 @@ class SeveralClustersTest {
                         "i-1",
                         TestDefaults.NO_HOLDERS,
                         TransactionFeatures.of(),
-                        ScopePolicy.DEFAULT))
+                        ScopePolicy.DEFAULT,
+                        new EarlierExecutions()))
                 .doFilter(request, response, new MockFilterChain());
         return response;
     }

@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
+import dev.concordat.participant.internal.incoming.EarlierExecutions;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
@@ -55,6 +56,7 @@ class IncomingCallsConfiguration {
                         cachedRegistry,
                         () -> clusters.anyAvailable().client()),
                 features,
-                policy);
+                policy,
+                new EarlierExecutions());
     }
 }

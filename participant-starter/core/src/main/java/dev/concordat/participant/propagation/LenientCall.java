@@ -33,6 +33,8 @@ record LenientCall(
         boolean checksRoute) implements CallAttempt {
 
     private static final int FIRST_ERROR = 400;
+    private static final int TIMEOUT = 408;
+    private static final int FIRST_SERVER_ERROR = 500;
     private static final int UNAVAILABLE = 503;
     private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 504);
 
@@ -109,6 +111,8 @@ record LenientCall(
             abandon();
         } else if (calls.isStrict()) {
             call.recordVotes(status, null);
+        } else if (mayBeHeld && kind == Kind.UNKNOWN && (status >= FIRST_SERVER_ERROR || status == TIMEOUT)) {
+            abandon();
         } else if (status < FIRST_ERROR && !checksRoute) {
             // A participant was not asked to fail, so it may have written.
             calls.servers().recordUnverifiable(address);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import okhttp3.Cache;
 import okhttp3.OkHttpClient;
+import okhttp3.Request;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -140,6 +141,26 @@ class FailedCallsTest {
 
         assertThat(server.requests).hasSize(3);
         assertThat(committed(scope)).containsExactly(branch);
+    }
+
+    @Test
+    void aServerErrorWithoutABranchListFromAnUnknownServerAbortsAConversation() throws Exception {
+        BranchScope scope = scope(false, PrepareMode.ON_REQUEST);
+        OkHttpClient okHttp = new OkHttpPropagation(transaction.calls)
+                .addTo(new OkHttpClient.Builder())
+                .build();
+
+        runIn(scope, () -> {
+            Request proxied =
+                    new Request.Builder().url(server.url("/plain/error")).build();
+            okHttp.newCall(proxied).execute().close();
+            return TestClient.REST_CLIENT.get(transaction.calls, server.url("/ok"));
+        });
+
+        assertThat(scope.branches().sealForCompletion())
+                .isInstanceOfSatisfying(
+                        CompletionIntent.Abort.class,
+                        abort -> assertThat(abort.cause().reason()).isEqualTo("lost-call"));
     }
 
     @ParameterizedTest

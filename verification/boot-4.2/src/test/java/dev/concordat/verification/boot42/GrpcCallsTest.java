@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.incoming.HolderLocator;
+import dev.concordat.participant.internal.incoming.EarlierExecutions;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.propagation.ChannelBeanPostProcessor;
@@ -460,7 +461,8 @@ class GrpcCallsTest {
                 instance,
                 locator,
                 alone.features(),
-                alone.policy())));
+                alone.policy(),
+new EarlierExecutions())));
     }
 
     private Channel serve(Consumer<InProcessServerBuilder> customizer, ServerCalls.UnaryMethod<String, String> handler)

@@ -3,6 +3,7 @@ package dev.concordat.verification.boot42;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.feature.TransactionFeatures;
+import dev.concordat.participant.internal.incoming.EarlierExecutions;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
@@ -25,6 +26,7 @@ final class SingleInstance {
                     throw new AssertionError("an instance without a database has no holders");
                 }),
                 TransactionFeatures.of(),
-                ScopePolicy.DEFAULT);
+                ScopePolicy.DEFAULT,
+new EarlierExecutions());
     }
 }

@@ -137,6 +137,17 @@ public final class BranchRegistry {
         return locked;
     }
 
+    /** Records that this call repeats another execution, whose work in held branches must therefore not commit. */
+    public void replaceExecution(BranchRegistry earlier) {
+        Collection<String> ids;
+        synchronized (earlier) {
+            ids = earlier.held.reachedByCalls(earlier.isSealed());
+        }
+        synchronized (this) {
+            held.recordFailedWork(ids);
+        }
+    }
+
     /** Marks the transaction rollback-only. The first reason is kept. */
     public synchronized void setRollbackOnly(String reason, String detail) {
         causes.add(reason, detail);

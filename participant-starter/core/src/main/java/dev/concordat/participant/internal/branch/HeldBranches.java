@@ -6,6 +6,7 @@ import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,8 +86,20 @@ final class HeldBranches {
         if (entry.vote() != Vote.READ_ONLY || cause == null || !cause.startsWith(NOTICE)) {
             return false;
         }
-        withFailedWork.addAll(List.of(cause.substring(NOTICE.length()).split(" ", -1)));
+        recordFailedWork(List.of(cause.substring(NOTICE.length()).split(" ", -1)));
         return true;
+    }
+
+    /** Returns the ids that a repeat of this context's call must report as failed work. */
+    Set<String> reachedByCalls(boolean ended) {
+        Set<String> ids = new LinkedHashSet<>(ended ? withFailedWork : Set.of(ANY));
+        held.keySet().forEach(branch -> ids.add(branch.value()));
+        heldLocally.forEach(branch -> ids.remove(branch.value()));
+        return ids;
+    }
+
+    void recordFailedWork(Collection<String> ids) {
+        withFailedWork.addAll(ids);
     }
 
     /** Returns the cause of the entry that reports failed work to the caller, except work that this context can undo. */

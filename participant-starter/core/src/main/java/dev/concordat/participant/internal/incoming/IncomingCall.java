@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.Vote;
 import java.util.LinkedHashMap;
@@ -76,8 +75,7 @@ public final class IncomingCall {
 
     private boolean hasWork(BranchesHeader header) {
         return header.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY)
-                || (scope.prepareMode() == PrepareMode.ON_REQUEST
-                        && scope.branches().reportsFailedWork());
+                || scope.branches().reportsFailedWork();
     }
 
     /** Returns the value of {@link AbortHeader#NAME} if the call aborts the whole transaction. */

@@ -30,7 +30,8 @@ public record IncomingCalls(
         String instance,
         HolderLocator holderLocator,
         TransactionFeatures features,
-        ScopePolicy policy) {
+        ScopePolicy policy,
+        EarlierExecutions earlier) {
 
     /** Parses the value of {@link TransactionHeader#NAME}. */
     public static TransactionHeader parse(String value) throws CallRejectedException {
@@ -77,6 +78,7 @@ public record IncomingCalls(
             throw new CallRejectedException(new Problem(
                     Problem.UNAVAILABLE, "overloaded", "Not accepting branches", refusal + "; nothing was done"));
         }
+        earlier.onOpen(header, scope);
         return new IncomingCall(scope, withdrawal, header.redirectsReported(), header.acceptsCompactBranches());
     }
 
