@@ -31,18 +31,14 @@ class AuditController {
         long prepared = GlobalTransactionContext.outside(() -> branches.countExcept(except))
                 .call();
         Totals totals = locked ? accounts.lockedTotals() : accounts.totals();
-        return new BankAudit(new Money(totals.balanceCents()), new Money(totals.initialCents()), prepared);
+        return new BankAudit(totals.total(), totals.initialTotal(), prepared);
     }
 
     /** Returns the sum of all balances, without locks. In a consistent read, the starter selects the snapshot. */
     @GetMapping("/total")
-    BankTotal total() {
-        Totals totals = accounts.totals();
-        return new BankTotal(new Money(totals.balanceCents()), new Money(totals.initialCents()));
+    Totals total() {
+        return accounts.totals();
     }
-
-    /** The sums of the current and of the opening balances. */
-    record BankTotal(Money total, Money initialTotal) {}
 
     /**
      * The totals of all accounts.

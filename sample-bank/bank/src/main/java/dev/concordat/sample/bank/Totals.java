@@ -1,18 +1,19 @@
 package dev.concordat.sample.bank;
 
+import dev.concordat.sample.Money;
 import java.util.List;
 
 /**
  * The totals of all accounts of this bank.
  *
- * @param balanceCents sum of the current balances
- * @param initialCents sum of the opening balances
+ * @param total sum of the current balances
+ * @param initialTotal sum of the opening balances
  */
-record Totals(long balanceCents, long initialCents) {
+record Totals(Money total, Money initialTotal) {
 
     static Totals of(List<Account> accounts) {
         return new Totals(
-                accounts.stream().mapToLong(Account::balanceCents).sum(),
-                accounts.stream().mapToLong(Account::initialCents).sum());
+                new Money(accounts.stream().mapToLong(Account::balanceCents).sum()),
+                new Money(accounts.stream().mapToLong(Account::initialCents).sum()));
     }
 }

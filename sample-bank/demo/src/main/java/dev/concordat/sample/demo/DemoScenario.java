@@ -55,7 +55,7 @@ final class DemoScenario {
         progress.start();
         CompletableFuture<Void> leaderRestart = after(0.2, clients, this::killLeader);
         // Does not wait for the leader's restart, which can outlast the load.
-        CompletableFuture<Void> bankRestart = after(0.5, clients, this::killBank);
+        CompletableFuture<Void> bankRestart = after(0.5, clients, () -> killAndRestart(stack.bankB(), "a bank"));
         CompletableFuture.allOf(clients, readers, leaderRestart, bankRestart).join();
         progress.stop();
         terminal.line("all settled in " + watch.lap());
@@ -82,10 +82,6 @@ final class DemoScenario {
             throw new IllegalStateException("no coordinator reports a leader; see " + stack.logs());
         }
         return killAndRestart(found.getFirst(), "the leading coordinator");
-    }
-
-    private CompletableFuture<Void> killBank() {
-        return killAndRestart(stack.bankB(), "a bank");
     }
 
     /** Kills the process immediately and restarts it in the background, while the load and the scenario continue. */

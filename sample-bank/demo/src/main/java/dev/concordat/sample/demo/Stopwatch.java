@@ -9,12 +9,8 @@ final class Stopwatch {
 
     /** Returns the formatted time since the last lap and starts the next lap. */
     String lap() {
-        String text = String.format(Locale.ROOT, "%.1f s", seconds());
+        String text = String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - start) / 1e9);
         start = System.nanoTime();
         return text;
-    }
-
-    double seconds() {
-        return (System.nanoTime() - start) / 1e9;
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
+import org.springframework.util.function.ThrowingSupplier;
 
 /**
  * Stands in for the API of a payment provider, so that the sample needs no account with one. Each payment is a file, which no database transaction can undo. All operations are idempotent per key. Instances of the service must share the directory. Thread-safe.
@@ -68,15 +69,7 @@ class PaymentProvider {
         });
     }
 
-    private static <T> T io(FileOperation<T> operation) {
-        try {
-            return operation.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException("The payment provider failed", e);
-        }
-    }
-
-    private interface FileOperation<T> {
-        T run() throws IOException;
+    private static <T> T io(ThrowingSupplier<T> operation) {
+        return operation.get((message, e) -> new UncheckedIOException("The payment provider failed", (IOException) e));
     }
 }

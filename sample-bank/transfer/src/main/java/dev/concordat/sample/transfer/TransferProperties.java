@@ -2,9 +2,7 @@ package dev.concordat.sample.transfer;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -16,9 +14,4 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("transfer")
 record TransferProperties(
-        Map<String, URI> banks, @DefaultValue("10s") Duration timeout) {
-
-    TransferProperties {
-        banks = Collections.unmodifiableSortedMap(new TreeMap<>(banks));
-    }
-}
+        Map<String, URI> banks, @DefaultValue("10s") Duration timeout) {}
