@@ -17,7 +17,6 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.EnumMapDeserializer;
 import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -45,19 +44,10 @@ final class Jackson2Inspector implements JsonInspector {
     private final ObjectMapper mapper;
 
     Jackson2Inspector(ObjectMapper original) {
-        ObjectMapper copy;
-        try {
-            copy = original.copy();
-        } catch (IllegalStateException subclassWithoutCopy) {
-            this.mapper = original;
-            return;
-        }
-        this.mapper = copy.setAnnotationIntrospectors(
-                        new AnnotationIntrospectorPair(
-                                new NoAnyGetters(),
-                                copy.getSerializationConfig().getAnnotationIntrospector()),
-                        copy.getDeserializationConfig().getAnnotationIntrospector())
-                .registerModule(new SimpleModule("concordat-inspector").setDeserializerModifier(new Tracing()));
+        SimpleModule tracing = new SimpleModule("concordat-inspector").setDeserializerModifier(new Tracing());
+        this.mapper = Jackson2Json.copyWith(original, new NoAnyGetters())
+                .map(copy -> copy.registerModule(tracing))
+                .orElse(original);
     }
 
     @Override

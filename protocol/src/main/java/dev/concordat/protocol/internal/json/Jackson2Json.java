@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
@@ -106,22 +107,28 @@ record Jackson2Json(ObjectMapper mapper) implements Json {
 
     @Override
     public Json forChangingClasses() {
-        ObjectMapper copy;
-        try {
-            copy = mapper.copy();
-        } catch (IllegalStateException subclassWithoutCopy) {
-            return this;
-        }
-        return new Jackson2Json(copy.setAnnotationIntrospectors(
-                        new AnnotationIntrospectorPair(
-                                new IncludeAll(), copy.getSerializationConfig().getAnnotationIntrospector()),
-                        copy.getDeserializationConfig().getAnnotationIntrospector())
-                .disable(
+        return copyWith(mapper, new IncludeAll())
+                .map(copy -> copy.disable(
                         DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                         DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                         DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                        DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES));
+                        DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES))
+                .map(Jackson2Json::new)
+                .orElse(this);
+    }
+
+    /** Returns a copy in which the overrides precede the annotations for writing; empty if the mapper cannot be copied. */
+    static Optional<ObjectMapper> copyWith(ObjectMapper mapper, NopAnnotationIntrospector overrides) {
+        try {
+            ObjectMapper copy = mapper.copy();
+            return Optional.of(copy.setAnnotationIntrospectors(
+                    new AnnotationIntrospectorPair(
+                            overrides, copy.getSerializationConfig().getAnnotationIntrospector()),
+                    copy.getDeserializationConfig().getAnnotationIntrospector()));
+        } catch (IllegalStateException subclassWithoutCopy) {
+            return Optional.empty();
+        }
     }
 
     @Override
