@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,7 +34,7 @@ public final class ReloadingFile<T> implements Supplier<T> {
     private volatile T value;
 
     /** Detects changes without keeping the file's secrets in memory. */
-    private volatile String digest;
+    private volatile byte[] digest;
 
     private volatile @Nullable String problem;
 
@@ -62,7 +62,7 @@ public final class ReloadingFile<T> implements Supplier<T> {
         this.lastCheck = new AtomicLong(nanos.getAsLong());
         String text = read(file, maxBytes);
         this.value = parser.apply(text);
-        this.digest = digest(text);
+        this.digest = Sha256.of(text);
     }
 
     @Override
@@ -79,8 +79,8 @@ public final class ReloadingFile<T> implements Supplier<T> {
         try {
             String text = read(file, maxBytes);
             value = parser.apply(text);
-            String newDigest = digest(text);
-            if (problem != null || !newDigest.equals(digest)) {
+            byte[] newDigest = Sha256.of(text);
+            if (problem != null || !Arrays.equals(newDigest, digest)) {
                 digest = newDigest;
                 problem = null;
                 onChange.run();
@@ -110,9 +110,5 @@ public final class ReloadingFile<T> implements Supplier<T> {
         } catch (IOException e) {
             throw new IllegalArgumentException(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    private static String digest(String text) {
-        return HexFormat.of().formatHex(Sha256.of(text));
     }
 }

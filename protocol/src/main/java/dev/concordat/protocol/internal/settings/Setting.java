@@ -18,6 +18,7 @@ import org.springframework.util.ClassUtils;
  */
 record Setting(String name, String type, @Nullable String defaultValue) {
 
+    private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^a-z0-9]");
     private static final Pattern PATH = Pattern.compile(".*(-file|-dir|\\.from)");
 
     /** Trims the value of a text property, and expands {@code ~} in a path. Passwords can contain blanks and are kept. */
@@ -30,14 +31,7 @@ record Setting(String name, String type, @Nullable String defaultValue) {
 
     /** The lower-case letters and digits of a key, which all its spellings have in common. */
     static String normalize(String key) {
-        StringBuilder normalized = new StringBuilder(key.length());
-        for (int i = 0; i < key.length(); i++) {
-            char c = Character.toLowerCase(key.charAt(i));
-            if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
-                normalized.append(c);
-            }
-        }
-        return normalized.toString();
+        return NOT_ALPHANUMERIC.matcher(key.toLowerCase(Locale.ROOT)).replaceAll("");
     }
 
     /** The name as an environment variable. */

@@ -3,7 +3,6 @@ package dev.concordat.protocol.internal.settings;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -35,8 +34,8 @@ final class SettingMetadata {
     }
 
     private static Stream<JsonValue> properties(URL file) {
-        try (InputStream in = new UrlResource(file).getInputStream()) {
-            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            String text = new UrlResource(file).getContentAsString(StandardCharsets.UTF_8);
             return text.contains('"' + PREFIX)
                     ? Json.wire().tree(text).path("properties").valueStream()
                     : Stream.empty();
