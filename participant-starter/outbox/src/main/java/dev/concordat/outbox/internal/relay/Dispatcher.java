@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -158,30 +159,24 @@ final class Dispatcher {
                 .beforePublish(
                         page.entries().stream().map(RelayQueue.Entry::message).toList());
         if (settings.hook().replacesBrokers()) {
-            publishOnThisThread(new Batch(page.entries()));
+            start(new Batch(page.entries()), Runnable::run);
             return;
         }
         page.entries().stream()
                 .collect(Collectors.groupingBy(
                         entry -> entry.message().destination(), LinkedHashMap::new, Collectors.toList()))
                 .values()
-                .forEach(entries -> start(new Batch(entries)));
+                .forEach(entries -> start(new Batch(entries), workers));
     }
 
-    private void start(Batch batch) {
+    private void start(Batch batch, Executor executor) {
         running.add(batch);
         // A pool starts a thread for every task until it has its core size, even if others are idle.
         workers.setCorePoolSize(Math.min(running.size(), kind.threads));
-        workers.execute(() -> {
+        executor.execute(() -> {
             batch.publish(channel, settings.hook());
             onCompletion.run();
         });
-    }
-
-    private void publishOnThisThread(Batch batch) {
-        running.add(batch);
-        batch.publish(channel, settings.hook());
-        onCompletion.run();
     }
 
     /** Stores the results of the batches, and releases the destinations of those that have ended. */
