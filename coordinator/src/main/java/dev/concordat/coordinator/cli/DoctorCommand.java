@@ -50,18 +50,10 @@ final class DoctorCommand implements ShellCommand {
                         verdict.name().toLowerCase(Locale.ROOT),
                         findings.stream().map(ClusterFinding::document).toList()),
                 () -> ClusterReport.headline(cluster) + "\n" + ClusterReport.findings(findings, session.invocation())
-                        + "\n" + summary(verdict) + "\n" + undecidedTransactions.caveat()
+                        + "\n" + verdict.summary() + ".\n" + undecidedTransactions.caveat()
                         + NextStep.of(AUDIT_HINT, "audit", "--database=jdbc:postgresql://HOST:PORT/NAME")
                                 .text(session.invocation()));
         return verdict;
-    }
-
-    private static String summary(Verdict verdict) {
-        return switch (verdict) {
-            case CLEAN -> "Nothing is wrong.";
-            case WARNINGS -> "Needs attention.";
-            case VIOLATIONS -> "Something is broken.";
-        };
     }
 
     private static List<ParticipantReading> participants(Session session) {

@@ -121,11 +121,10 @@ record AuditOptions(
         Map<String, DatabaseUrl> named = new LinkedHashMap<>();
         for (DatabaseUrl url : urls) {
             String name = unique ? url.name() : url.hostAndPort() + "/" + url.name();
-            int occurrence = 1;
-            while (named.containsKey(occurrence == 1 ? name : name + " (" + occurrence + ")")) {
-                occurrence++;
+            String key = name;
+            for (int occurrence = 2; named.putIfAbsent(key, url) != null; occurrence++) {
+                key = name + " (" + occurrence + ")";
             }
-            named.put(occurrence == 1 ? name : name + " (" + occurrence + ")", url);
         }
         return named;
     }

@@ -20,44 +20,32 @@ import org.jspecify.annotations.Nullable;
  * that a branch that commits in between appears in both and not in neither. Connecting is limited to 10 s, a statement
  * to 30 s, and the data by {@link ReadLimits}. Thread-safe.
  */
-final class DatabaseReader {
-
-    private final String name;
-    private final DatabaseUrl url;
-    private final ReadLimits limits;
-    private final FenceReader fence;
-    private final OutboxReader outbox;
-    private final @Nullable String user;
-    private final Secrets secrets;
-
-    DatabaseReader(
-            String name, DatabaseUrl url, String cluster, @Nullable String user, Secrets secrets, ReadLimits limits) {
-        this.name = name;
-        this.url = url;
-        this.limits = limits;
-        this.fence = new FenceReader(name, url, cluster, limits);
-        this.outbox = new OutboxReader(name, url, cluster, limits);
-        this.user = user;
-        this.secrets = secrets;
-    }
+record DatabaseReader(
+        String name,
+        DatabaseUrl url,
+        String cluster,
+        @Nullable String user,
+        Secrets secrets,
+        ReadLimits limits) {
 
     /** Reads the prepared transactions, and the fence rows of the given recent period. */
     DatabaseReading readRecent(Duration since) {
-        return read(List.of(), connection -> fence.readRecent(connection, since));
+        return read(List.of(), (fence, connection) -> fence.readRecent(connection, since));
     }
 
     /** Reads the prepared transactions, and the fence rows of these transactions regardless of age. */
     DatabaseReading readByIds(Collection<TransactionId> transactions) {
-        return read(transactions, connection -> fence.readByIds(connection, transactions));
+        return read(transactions, (fence, connection) -> fence.readByIds(connection, transactions));
     }
 
     /** The fence query of one pass. */
     private interface FenceQuery {
-        FenceReader.Rows read(Connection connection) throws SQLException;
+        FenceReader.Rows read(FenceReader fence, Connection connection) throws SQLException;
     }
 
     private DatabaseReading read(Collection<TransactionId> transactions, FenceQuery query) {
         ProductReader product = url.product();
+        FenceReader fence = new FenceReader(name, url, cluster, limits);
         try (Connection connection = product.connect(url, user, secrets)) {
             connection.setReadOnly(true);
             // A single snapshot would predate the list of prepared transactions, and hide the commits made since.
@@ -74,11 +62,11 @@ final class DatabaseReader {
             boolean tccTruncated = tccTable == DatabaseReading.TableAccess.READ
                     && new TccReader(name, url, limits).read(connection, transactions, prepared);
             DatabaseReading.TableAccess outboxTable = product.access(connection, "concordat_outbox");
-            boolean outboxTruncated =
-                    outboxTable == DatabaseReading.TableAccess.READ && outbox.read(connection, prepared);
+            boolean outboxTruncated = outboxTable == DatabaseReading.TableAccess.READ
+                    && new OutboxReader(name, url, cluster, limits).read(connection, prepared);
             ServerReading server = product.server(connection);
             boolean hasFence = product.hasFence(connection);
-            FenceReader.Rows rows = hasFence ? query.read(connection) : FenceReader.Rows.NONE;
+            FenceReader.Rows rows = hasFence ? query.read(fence, connection) : FenceReader.Rows.NONE;
             return new DatabaseReading(
                     name,
                     server,

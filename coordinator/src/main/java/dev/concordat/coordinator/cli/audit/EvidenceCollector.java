@@ -85,28 +85,14 @@ final class EvidenceCollector {
         SortedSet<TransactionId> unlisted = transactionsIn(readings);
         unlisted.removeAll(statuses.keySet());
         statuses.putAll(queryStatus(unlisted));
-        return new Evidence(
-                cluster,
-                clock.instant(),
-                readings,
-                statuses,
-                ParticipantDatabases.of(readings),
-                transactionListing.truncated(),
-                purgeHorizon());
+        return evidence(readings, statuses, ParticipantDatabases.of(readings), transactionListing.truncated());
     }
 
     /** Runs the second pass, over the given transactions only. */
     Evidence secondPass(SortedSet<TransactionId> suspects, ParticipantDatabases participantDatabases) {
         List<DatabaseReading> readings = readDatabases(suspects);
         SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(suspects);
-        return new Evidence(
-                cluster,
-                clock.instant(),
-                readings,
-                statuses,
-                participantDatabases.merge(ParticipantDatabases.of(readings)),
-                false,
-                purgeHorizon());
+        return evidence(readings, statuses, participantDatabases.merge(ParticipantDatabases.of(readings)), false);
     }
 
     /**
@@ -125,12 +111,16 @@ final class EvidenceCollector {
         SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(transactionsIn(readings));
         statuses.values().removeIf(status -> !(status instanceof ReportedStatus.Lost));
         readings = statuses.isEmpty() ? readings : readDatabases(statuses.keySet());
-        return new Evidence(
-                cluster, clock.instant(), readings, statuses, ParticipantDatabases.of(readings), false, purgeHorizon());
+        return evidence(readings, statuses, ParticipantDatabases.of(readings), false);
     }
 
-    private PurgeHorizon purgeHorizon() {
-        return PurgeHorizon.at(clock.instant(), fenceRetention, lostUntil);
+    private Evidence evidence(
+            List<DatabaseReading> readings,
+            SortedMap<TransactionId, ReportedStatus> statuses,
+            ParticipantDatabases participantDatabases,
+            boolean truncated) {
+        PurgeHorizon purge = PurgeHorizon.at(clock.instant(), fenceRetention, lostUntil);
+        return new Evidence(cluster, clock.instant(), readings, statuses, participantDatabases, truncated, purge);
     }
 
     private List<DatabaseReading> readDatabases(Collection<TransactionId> transactions) {

@@ -4,10 +4,8 @@ import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.rules.Finding;
 import dev.concordat.coordinator.cli.audit.rules.MySqlServerReading;
 import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
-import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Locale;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -48,10 +46,7 @@ final class JsonReport {
         node.put("database", reading.database());
         node.put("url", url);
         node.put("prepared", reading.prepared().size());
-        reading.prepared().stream()
-                .map(PreparedBranch::age)
-                .max(Comparator.naturalOrder())
-                .ifPresent(age -> node.put("oldestPreparedSeconds", seconds(age)));
+        reading.oldestAge().ifPresent(age -> node.put("oldestPreparedSeconds", seconds(age)));
         switch (reading.server()) {
             case PostgresServerReading server -> {
                 node.put("slots", server.slots());

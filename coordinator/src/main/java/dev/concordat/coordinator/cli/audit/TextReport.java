@@ -1,9 +1,7 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.rules.Finding;
 import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
-import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.Severity;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Paragraph;
@@ -11,7 +9,6 @@ import dev.concordat.coordinator.cli.client.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -35,7 +32,7 @@ final class TextReport {
                 .forEach(reading -> text.append(row.formatted(
                         Printable.of(reading.database()),
                         reading.prepared().size(),
-                        oldest(reading),
+                        reading.oldestAge().map(TextReport::seconds).orElse("-"),
                         reading.server() instanceof PostgresServerReading server
                                 ? server.used() + " of " + server.slots()
                                 : "no limit",
@@ -50,14 +47,6 @@ final class TextReport {
         FindingGroup.of(auditResult.findings())
                 .forEach(findingGroup -> text.append("\n").append(paragraph(findingGroup, auditResult.invocation())));
         return text.append("\n").append(summary(auditResult)).append("\n").toString();
-    }
-
-    private static String oldest(DatabaseReading reading) {
-        return reading.prepared().stream()
-                .map(PreparedBranch::age)
-                .max(Comparator.naturalOrder())
-                .map(TextReport::seconds)
-                .orElse("-");
     }
 
     private static String transactions(AuditResult auditResult) {
@@ -119,11 +108,7 @@ final class TextReport {
                 + auditResult.count(Severity.WARNING) + ", in doubt for less than " + seconds(Finding.OVERDUE_AFTER)
                 + ": "
                 + auditResult.count(Severity.IN_DOUBT) + ", notes: " + auditResult.count(Severity.NOTE);
-        return switch (auditResult.verdict()) {
-            case CLEAN -> "Nothing is wrong: " + counts;
-            case WARNINGS -> "Needs attention: " + counts;
-            case VIOLATIONS -> "Something is broken: " + counts;
-        };
+        return auditResult.verdict().summary() + ": " + counts;
     }
 
     private static String seconds(Duration duration) {

@@ -5,7 +5,6 @@ import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -144,7 +143,7 @@ public final class AuditRules {
      */
     public static List<Finding> confirmed(List<Finding> first, List<Finding> second) {
         Set<Finding.Subject> firstSubjects =
-                first.stream().map(Finding::subject).collect(Collectors.toCollection(LinkedHashSet::new));
+                first.stream().map(Finding::subject).collect(Collectors.toSet());
         Set<TransactionId> violated =
                 transactionsOf(first.stream().filter(AuditRules::isViolation).toList());
         Map<Finding.Subject, Finding> reconfirmed = new LinkedHashMap<>();

@@ -1,8 +1,10 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,11 @@ public record DatabaseReading(
         unreadable = List.copyOf(unreadable);
         fence = List.copyOf(fence);
         participants = new TreeSet<>(participants);
+    }
+
+    /** Returns the age of the oldest open branch; empty if there is none. */
+    public Optional<Duration> oldestAge() {
+        return prepared.stream().map(PreparedBranch::age).max(Duration::compareTo);
     }
 
     /** Whether the reading is complete, so that anything missing from it did not exist. */

@@ -152,18 +152,17 @@ final class TransactionRules {
 
     private void checkPrepared(PreparedBranch branch) {
         // A starter without TCC support leaves a tombstone on an abort; the record is cancelled after the next inquiry.
-        boolean ended = facts.fence().stream()
+        FenceRow ended = facts.fence().stream()
                 .filter(row -> row.isWork() || !branch.isRecord())
-                .anyMatch(row ->
-                        row.name().equals(branch.name()) && row.database().equals(branch.database()));
-        if (ended) {
-            findings.add(Finding.of(
-                    Severity.VIOLATION,
+                .filter(row ->
+                        row.name().equals(branch.name()) && row.database().equals(branch.database()))
+                .findFirst()
+                .orElse(null);
+        if (ended != null) {
+            addViolation(
                     Rule.PREPARED_AND_ENDED,
-                    branch.name(),
-                    branch.database(),
-                    new Description(
-                            "The branch is prepared, and its fence row says that it has ended.", INVESTIGATE_ADVICE)));
+                    ended,
+                    "The branch is prepared, and its fence row says that it has ended.");
         } else {
             Finding finding = InDoubtClassifier.classify(branch, facts.status());
             findings.add(

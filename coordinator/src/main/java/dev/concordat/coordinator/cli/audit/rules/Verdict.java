@@ -5,16 +5,23 @@ import java.util.List;
 /** The overall result of the audit. */
 public enum Verdict {
     /** Nothing is wrong, and any in-doubt branches are recent. */
-    CLEAN(0),
+    CLEAN(0, "Nothing is wrong"),
     /** Something needs attention. */
-    WARNINGS(4),
+    WARNINGS(4, "Needs attention"),
     /** A guarantee is violated. */
-    VIOLATIONS(3);
+    VIOLATIONS(3, "Something is broken");
 
     private final int exitCode;
+    private final String summary;
 
-    Verdict(int exitCode) {
+    Verdict(int exitCode, String summary) {
         this.exitCode = exitCode;
+        this.summary = summary;
+    }
+
+    /** Returns the sentence for reports, without a full stop. */
+    public String summary() {
+        return summary;
     }
 
     /** Returns the process exit code. */
