@@ -54,7 +54,7 @@ final class ClusterSurvey {
         List<JsonNode> views = new ArrayList<>();
         List<URI> urls = clusterClient.urls();
         List<Optional<JsonNode>> responses = urls.stream()
-                .gather(Gatherers.mapConcurrent(MAX_CONCURRENCY, url -> Optional.ofNullable(view(url))))
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENCY, this::view))
                 .toList();
         for (int i = 0; i < urls.size(); i++) {
             JsonNode view = responses.get(i).orElse(null);
@@ -97,17 +97,16 @@ final class ClusterSurvey {
                 .filter(member -> name(member).equals(leader))
                 .findFirst()
                 .map(member -> url(member))
-                .map(this::view)
+                .flatMap(this::view)
                 .orElse(fallback);
     }
 
-    private @Nullable JsonNode view(URI url) {
-        try {
-            ProbeResponse probeResponse = clusterClient.probe(url, CLUSTER);
-            return probeResponse.status() == OK && probeResponse.json().has("members") ? probeResponse.json() : null;
-        } catch (IOException unreachable) {
-            return null;
-        }
+    private Optional<JsonNode> view(URI url) {
+        return clusterClient
+                .tryProbe(url, CLUSTER)
+                .filter(response -> response.status() == OK)
+                .map(ProbeResponse::json)
+                .filter(view -> view.has("members"));
     }
 
     private NodeReading node(JsonNode member, @Nullable URI configuredUrl) {
@@ -176,8 +175,7 @@ final class ClusterSurvey {
 
     private static @Nullable URI url(JsonNode member) {
         try {
-            return CoordinatorUrls.parse(List.of(member.path("url").asString("")))
-                    .getFirst();
+            return CoordinatorUrls.parse(member.path("url").asString("")).getFirst();
         } catch (ClientFailure e) {
             return null;
         }

@@ -62,10 +62,7 @@ record CutClient(ClusterClient first, List<ClusterClient> others) {
     }
 
     void release(CutView cut) {
-        CoordinatorResponse response = first.delete("v1/cuts/" + cut.cut());
-        if (response.isProblem()) {
-            throw response.failure();
-        }
+        first.delete("v1/cuts/" + cut.cut()).result();
     }
 
     private static ClosedGate close(ClusterClient cluster, List<String> participants) {

@@ -11,6 +11,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.io.Console;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,11 +68,9 @@ final class ResolveCommand implements ShellCommand {
                 .orElseThrow(() -> new ClientFailure(
                         "The transaction has no branch " + branch,
                         "It has "
-                                + String.join(
-                                        ", ",
-                                        view.branches().stream()
-                                                .map(BranchView::branch)
-                                                .toList())));
+                                + view.branches().stream()
+                                        .map(BranchView::branch)
+                                        .collect(Collectors.joining(", "))));
         if (view.decision() == null) {
             throw new ClientFailure(
                     "Nothing is decided yet, so there is nothing to resolve",
@@ -85,14 +84,9 @@ final class ResolveCommand implements ShellCommand {
             session.err().println(Printable.of(describeConsequences(view, target, outcome)));
             confirm(session);
         }
-        TransactionView after = TransactionLookup.viewOrThrow(
-                session,
-                transaction,
-                session.coordinators()
-                        .post(
-                                "v1/transactions/" + transaction + "/branches/" + target.branch() + "/resolve",
-                                "transaction",
-                                new JsonMapper().writeValueAsString(new ResolveRequest(outcome, reason))));
+        String body = new JsonMapper().writeValueAsString(new ResolveRequest(outcome, reason));
+        TransactionView after =
+                TransactionLookup.post(session, transaction, "branches/" + target.branch() + "/resolve", body);
         session.print(
                 after,
                 () -> "Done: branch " + target.branch() + " counts as " + outcome + ".\n\n"

@@ -32,10 +32,7 @@ final class RetryCommand implements ShellCommand {
     public Verdict run(Session session) {
         TransactionId transaction = TransactionLookup.parseId(id);
         TransactionView before = TransactionLookup.find(session, transaction);
-        TransactionView retried = TransactionLookup.viewOrThrow(
-                session,
-                transaction,
-                session.coordinators().post("v1/transactions/" + transaction + "/retry", "transaction", "{}"));
+        TransactionView retried = TransactionLookup.post(session, transaction, "retry", "{}");
         TransactionView after = awaitDelivery(session, before, retried);
         session.print(
                 after, () -> outcome(after) + "\n\n" + TransactionText.of(after, session.now(), session.invocation()));

@@ -152,7 +152,7 @@ public final class Shell {
         secrets.warnIfUnencrypted(allUrls, err);
         Function<List<URI>, Session> sessionFactory = urls -> new Session(
                 new ClusterClient(
-                        urls.isEmpty() ? CoordinatorUrls.parse(List.of(CommonOptions.DEFAULT_COORDINATOR)) : urls,
+                        urls.isEmpty() ? CoordinatorUrls.parse(CommonOptions.DEFAULT_COORDINATOR) : urls,
                         secrets.token()),
                 Invocation.current(urls),
                 commonOptions.json,

@@ -43,23 +43,17 @@ final class Table {
 
     @Override
     public String toString() {
-        List<Integer> widths = IntStream.range(0, rightAligned.size())
-                .map(column -> rows.stream()
-                        .mapToInt(row -> row.get(column).length())
-                        .max()
-                        .orElse(0))
-                .boxed()
-                .toList();
+        String format = IntStream.range(0, rightAligned.size())
+                .mapToObj(this::columnFormat)
+                .collect(Collectors.joining(GAP));
         return rows.stream()
-                .map(row -> IntStream.range(0, rightAligned.size())
-                        .mapToObj(column -> pad(row.get(column), widths.get(column), rightAligned.get(column)))
-                        .collect(Collectors.joining(GAP))
-                        .stripTrailing())
+                .map(row -> format.formatted(row.toArray()).stripTrailing())
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    private static String pad(String text, int width, boolean rightAligned) {
-        String space = " ".repeat(width - text.length());
-        return rightAligned ? space + text : text + space;
+    private String columnFormat(int column) {
+        int width =
+                rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow();
+        return (rightAligned.get(column) ? "%" : "%-") + width + "s";
     }
 }

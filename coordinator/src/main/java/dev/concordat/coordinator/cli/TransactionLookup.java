@@ -40,8 +40,14 @@ final class TransactionLookup {
         return viewOrThrow(session, id, session.transactions().transaction(id));
     }
 
+    /** Posts an action on a transaction, and returns the transaction afterwards. */
+    static TransactionView post(Session session, TransactionId id, String action, String body) {
+        String path = "v1/transactions/" + id + "/" + action;
+        return viewOrThrow(session, id, session.coordinators().post(path, "transaction", body));
+    }
+
     /** Returns the transaction in a response, or throws a failure that explains to an operator why there is none. */
-    static TransactionView viewOrThrow(Session session, TransactionId id, CoordinatorResponse response) {
+    private static TransactionView viewOrThrow(Session session, TransactionId id, CoordinatorResponse response) {
         if (!response.isProblem()) {
             return TransactionReader.view(response.body());
         }

@@ -62,8 +62,7 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
             if (!node.responded() || url == null) {
                 continue;
             }
-            JsonNode items =
-                    items(clusterClient, CoordinatorUrls.parse(List.of(url)).getFirst());
+            JsonNode items = items(clusterClient, CoordinatorUrls.parse(url).getFirst());
             if (items == null) {
                 unchecked.add(node.node());
             } else {

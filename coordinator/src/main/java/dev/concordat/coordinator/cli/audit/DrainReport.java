@@ -7,7 +7,6 @@ import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,19 +75,12 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
 
     /** Each node knows only the inquiries that it received itself. */
     private static Optional<String> undecided(ClusterClient clusterClient, URI node) {
-        try {
-            long branches = clusterClient
-                    .probe(node, "v1/undecided")
-                    .json()
-                    .path("branches")
-                    .asLong(0);
-            return branches == 0
-                    ? Optional.empty()
-                    : Optional.of("undecided branches that participants inquire about at " + node + ": " + branches);
-        } catch (IOException down) {
-            // Participants cannot inquire there either.
-            return Optional.empty();
-        }
+        // Participants cannot inquire at a node that is down either.
+        return clusterClient
+                .tryProbe(node, "v1/undecided")
+                .map(response -> response.json().path("branches").asLong(0))
+                .filter(branches -> branches != 0)
+                .map(branches -> "undecided branches that participants inquire about at " + node + ": " + branches);
     }
 
     Verdict verdict() {

@@ -148,6 +148,15 @@ public final class ClusterClient {
         return probe(node, path, urls.contains(node));
     }
 
+    /** Like {@link #probe(URI, String)}, but returns empty if the node does not respond. */
+    public Optional<ProbeResponse> tryProbe(URI node, String path) {
+        try {
+            return Optional.of(probe(node, path));
+        } catch (IOException unreachable) {
+            return Optional.empty();
+        }
+    }
+
     /** Whether a node serves requests without a token. */
     public boolean allowsAnonymous(URI node) throws IOException {
         return probe(node, "v1/cluster", false).status() == OK;

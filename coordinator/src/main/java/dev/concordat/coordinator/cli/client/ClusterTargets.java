@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.cli.client;
 
 import dev.concordat.protocol.internal.ClusterIds;
-import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +33,7 @@ public final class ClusterTargets {
             Matcher matcher = NAMED.matcher(option);
             boolean hasId = matcher.matches();
             byId.computeIfAbsent(hasId ? matcher.group(1) : "", id -> new ArrayList<>())
-                    .addAll(CoordinatorUrls.parse(List.of(hasId ? matcher.group(2) : option)));
+                    .addAll(CoordinatorUrls.parse(hasId ? matcher.group(2) : option));
         }
         return targets(byId);
     }
@@ -101,22 +100,15 @@ public final class ClusterTargets {
     /** Returns the views of the nodes that respond in time. */
     private static Map<URI, JsonNode> read(List<URI> urls, @Nullable String token) {
         ClusterClient clusterClient = new ClusterClient(urls, token);
-        Map<URI, CompletableFuture<Optional<JsonNode>>> calls = new LinkedHashMap<>();
+        Map<URI, CompletableFuture<Optional<ProbeResponse>>> calls = new LinkedHashMap<>();
         urls.forEach(url -> calls.put(
                 url,
-                CompletableFuture.supplyAsync(() -> view(clusterClient, url), Thread::startVirtualThread)
+                CompletableFuture.supplyAsync(
+                                () -> clusterClient.tryProbe(url, "v1/cluster"), Thread::startVirtualThread)
                         .completeOnTimeout(Optional.empty(), PROBE_SECONDS, TimeUnit.SECONDS)));
         Map<URI, JsonNode> views = new LinkedHashMap<>();
-        calls.forEach((url, call) -> call.join().ifPresent(view -> views.put(url, view)));
+        calls.forEach((url, call) -> call.join().ifPresent(response -> views.put(url, response.json())));
         return views;
-    }
-
-    private static Optional<JsonNode> view(ClusterClient clusterClient, URI url) {
-        try {
-            return Optional.of(clusterClient.probe(url, "v1/cluster").json());
-        } catch (IOException unreachable) {
-            return Optional.empty();
-        }
     }
 
     private static List<ClusterTarget> targets(Map<String, List<URI>> byId) {

@@ -3,9 +3,9 @@ package dev.concordat.coordinator.cli.client;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Parses and classifies the coordinator URLs of the {@code --coordinator} option. */
 public final class CoordinatorUrls {
@@ -15,21 +15,17 @@ public final class CoordinatorUrls {
     private CoordinatorUrls() {}
 
     /**
-     * Parses comma-separated lists; a trailing comma is ignored.
+     * Parses a comma-separated list; a trailing comma is ignored.
      *
      * @throws ClientFailure if an entry is not a coordinator URL; the message omits any password in it
      */
-    public static List<URI> parse(List<String> values) {
-        List<URI> urls = new ArrayList<>();
-        for (String list : values) {
-            for (String url : list.replaceFirst("[,\\s]+$", "").split(",", -1)) {
-                urls.add(parse(url.strip()));
-            }
-        }
-        return urls;
+    public static List<URI> parse(String list) {
+        return Stream.of(list.replaceFirst("[,\\s]+$", "").split(",", -1))
+                .map(url -> parseOne(url.strip()))
+                .toList();
     }
 
-    private static URI parse(String url) {
+    private static URI parseOne(String url) {
         if (URL_PATTERN.matcher(url).matches()) {
             try {
                 URI uri = URI.create(url);
