@@ -36,6 +36,7 @@ public final class BranchRegistry {
 
     private boolean decisionRequired;
     private boolean twoPhaseRequired;
+    private boolean failed;
     private volatile boolean locked;
 
     private BranchRegistry(
@@ -55,8 +56,11 @@ public final class BranchRegistry {
     }
 
     /** Creates the registry of an initiator that resumes a saga. The prefix keeps its ids apart from those of earlier requests. */
-    public static BranchRegistry ofResumedSaga(BranchId prefix, ParticipantName self, boolean toleratesLostCalls) {
-        return new BranchRegistry(null, prefix, self, toleratesLostCalls);
+    public static BranchRegistry ofResumedSaga(
+            BranchId prefix, List<BranchId> heldEarlier, ParticipantName self, boolean toleratesLostCalls) {
+        BranchRegistry registry = new BranchRegistry(null, prefix, self, toleratesLostCalls);
+        registry.held.resume(prefix, heldEarlier);
+        return registry;
     }
 
     /** Creates the registry of an incoming call that runs in branch {@code ownBranch}. */
@@ -141,7 +145,7 @@ public final class BranchRegistry {
     public void replaceExecution(BranchRegistry earlier) {
         Collection<String> ids;
         synchronized (earlier) {
-            ids = earlier.held.reachedByCalls(earlier.isSealed());
+            ids = earlier.held.reached(earlier.isSealed(), earlier.failed);
         }
         synchronized (this) {
             held.recordFailedWork(ids);
@@ -219,6 +223,7 @@ public final class BranchRegistry {
      */
     public synchronized BranchesHeader sealAndReportFailure(Collection<BranchId> rolledBack) {
         seal();
+        failed = true;
         BranchesHeader header = new BranchReport(ownBranch, list(), locked).ofFailure(rolledBack);
         causes.addIfTryRemains(header);
         return header;
@@ -235,9 +240,9 @@ public final class BranchRegistry {
         return calls.mayHaveUnnamedBranches() || !leftOutIds().isEmpty();
     }
 
-    /** Whether the response of this sealed registry reports failed work in held branches. */
-    public synchronized boolean reportsFailedWork() {
-        return held.notice().isPresent();
+    /** Whether this sealed registry reports failed work in held branches. A lost call counts only in a conversation. */
+    public synchronized boolean reportsFailedWork(boolean conversation) {
+        return conversation ? held.notice().isPresent() : held.namesFailedBranch();
     }
 
     /** Returns the ids of the lost calls and of the known branches that a commit does not include. */

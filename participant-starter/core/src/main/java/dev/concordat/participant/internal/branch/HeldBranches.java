@@ -39,10 +39,20 @@ final class HeldBranches {
     private final Map<BranchId, Holder> held = new LinkedHashMap<>();
     private final Map<BranchId, Holder> leftOut = new LinkedHashMap<>();
     private final Set<BranchId> heldLocally = new LinkedHashSet<>();
-    private final Set<BranchId> votedWithCalls = new LinkedHashSet<>();
+
+    /** Further branches of the commit that calls could reach: those of a saga's earlier turns, and the initiator's after its vote. */
+    private final Set<BranchId> alsoListed = new LinkedHashSet<>();
+
+    private String turnPrefix = "";
 
     /** The ids of the branches that may contain work of a failed call. A lost call may have reached {@link #ANY}. */
     private final Set<String> withFailedWork = new LinkedHashSet<>();
+
+    /** Continues a saga in a turn whose branch ids are below {@code prefix}. */
+    void resume(BranchId prefix, Collection<BranchId> listedEarlier) {
+        turnPrefix = prefix.value() + ".";
+        alsoListed.addAll(listedEarlier);
+    }
 
     /** Records that work of this context is in a branch that this instance holds. */
     Optional<AbortCause> recordJoin(BranchId branch, ParticipantName self, String instance) {
@@ -55,6 +65,10 @@ final class HeldBranches {
 
     /** Records a held branch that a successful call reported. */
     Optional<AbortCause> recordSuccess(Entry entry) {
+        if (!entry.branch().value().startsWith(turnPrefix) && !alsoListed.contains(entry.branch())) {
+            // An earlier turn has begun this branch and left it out.
+            withFailedWork.add(entry.branch().value());
+        }
         Holder reported = holder(entry);
         Holder previous = held.putIfAbsent(entry.branch(), reported);
         if (leftOut.containsKey(entry.branch())) {
@@ -91,10 +105,12 @@ final class HeldBranches {
     }
 
     /** Returns the ids that a repeat of this context's call must report as failed work. */
-    Set<String> reachedByCalls(boolean ended) {
+    Set<String> reached(boolean ended, boolean ownWorkUndone) {
         Set<String> ids = new LinkedHashSet<>(ended ? withFailedWork : Set.of(ANY));
         held.keySet().forEach(branch -> ids.add(branch.value()));
-        heldLocally.forEach(branch -> ids.remove(branch.value()));
+        if (ownWorkUndone) {
+            heldLocally.forEach(branch -> ids.remove(branch.value()));
+        }
         return ids;
     }
 
@@ -110,15 +126,20 @@ final class HeldBranches {
         return ids.isEmpty() ? Optional.empty() : Optional.of(text.length() > Entry.MAX_CAUSE ? NOTICE + ANY : text);
     }
 
+    /** Whether failed work is known to be in a certain branch, which is therefore held. */
+    boolean namesFailedBranch() {
+        return withFailedWork.stream().anyMatch(id -> !id.equals(ANY));
+    }
+
     /** Returns why the branches cannot commit, if one of them may contain work of a failed or lost call. */
     Optional<AbortCause> findFailedWork() {
-        if (withFailedWork.contains(ANY) && !(held.isEmpty() && votedWithCalls.isEmpty())) {
+        if (withFailedWork.contains(ANY) && !(held.isEmpty() && alsoListed.isEmpty())) {
             return Optional.of(new AbortCause(
                     "lost-call",
                     "a call, here or in a called service, ended without a usable response, and it may have written in a"
                             + " held local transaction, from which its work cannot be removed"));
         }
-        return Stream.concat(held.keySet().stream(), votedWithCalls.stream())
+        return Stream.concat(held.keySet().stream(), alsoListed.stream())
                 .filter(branch -> withFailedWork.contains(branch.value()))
                 .findFirst()
                 .map(this::failedWorkCause);
@@ -132,7 +153,7 @@ final class HeldBranches {
         Holder holder = held.get(branch);
         return new AbortCause(
                 "held-with-failed-work",
-                "branch " + branch + " of " + (holder == null ? "the initiator" : holder.participant())
+                "branch " + branch + (holder == null ? "" : " of " + holder.participant())
                         + " is held open for several calls, and the work of a failed call cannot be removed from it");
     }
 
@@ -140,7 +161,7 @@ final class HeldBranches {
     void recordVote(BranchId branch, boolean hasCalls) {
         held.remove(branch);
         if (hasCalls) {
-            votedWithCalls.add(branch);
+            alsoListed.add(branch);
         }
     }
 

@@ -11,17 +11,17 @@ import java.time.Duration;
 
 /**
  * Remembers the recent calls at this instance that may have reached held branches. A proxy or HTTP client can repeat a
- * call and discard the first response, so the repeat must report what the nested calls of the first wrote. Thread-safe.
+ * call and discard the first response, so the repeat must report what the first wrote there. Thread-safe.
  */
 public final class EarlierExecutions {
 
     private final ExpiringCache<BranchKey, BranchRegistry> calls =
             new ExpiringCache<>(10_000, Duration.ofMinutes(5), System::nanoTime);
 
-    void onOpen(TransactionHeader call, BranchScope scope) {
+    void onOpen(TransactionHeader call, BranchScope scope, boolean mayHold) {
         BranchKey key = scope.key(call.branch());
         calls.get(key).ifPresent(scope.branches()::replaceExecution);
-        if (call.prepare() == PrepareMode.ON_REQUEST) {
+        if (mayHold || call.prepare() == PrepareMode.ON_REQUEST) {
             calls.put(key, scope.branches());
             return;
         }

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.Vote;
 import java.util.LinkedHashMap;
@@ -75,7 +76,7 @@ public final class IncomingCall {
 
     private boolean hasWork(BranchesHeader header) {
         return header.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY)
-                || scope.branches().reportsFailedWork();
+                || scope.branches().reportsFailedWork(scope.prepareMode() == PrepareMode.ON_REQUEST);
     }
 
     /** Returns the value of {@link AbortHeader#NAME} if the call aborts the whole transaction. */

@@ -78,7 +78,7 @@ public record IncomingCalls(
             throw new CallRejectedException(new Problem(
                     Problem.UNAVAILABLE, "overloaded", "Not accepting branches", refusal + "; nothing was done"));
         }
-        earlier.onOpen(header, scope);
+        earlier.onOpen(header, scope, holderLocator.mayHold());
         return new IncomingCall(scope, withdrawal, header.redirectsReported(), header.acceptsCompactBranches());
     }
 

@@ -109,7 +109,8 @@ public record Sagas(Clusters clusters, ParticipantName participant, TransactionL
         Suspensions.Claim claim = new Suspensions(clusters, participant).claim(id, request.timeLeft());
         BranchScope scope = new BranchScope(
                 id,
-                BranchRegistry.ofResumedSaga(claim.prefix(), participant, options.tolerateLostCalls()),
+                BranchRegistry.ofResumedSaga(
+                        claim.prefix(), claim.earlier().held(), participant, options.tolerateLostCalls()),
                 Duration.between(Instant.now(), claim.deadline()),
                 System::nanoTime,
                 request.prepareMode(),

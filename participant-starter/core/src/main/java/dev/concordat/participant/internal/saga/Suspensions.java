@@ -59,9 +59,10 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
      * The branches of a resumed saga's earlier requests.
      *
      * @param listed the ids of those that a commit includes
+     * @param held the ids of those that are still held open
      * @param hasLeftOut whether failed calls have left others
      */
-    record EarlierBranches(List<String> listed, boolean hasLeftOut) {}
+    record EarlierBranches(List<String> listed, List<BranchId> held, boolean hasLeftOut) {}
 
     private record Found(Cluster cluster, JsonValue view) {}
 
@@ -200,6 +201,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     /** A failed call leaves a step without a vote, or a guard whose branch is not enlisted. */
     private static EarlierBranches earlierBranches(JsonValue view) {
         List<String> listed = new ArrayList<>();
+        List<BranchId> held = new ArrayList<>();
         Set<String> others = new HashSet<>();
         for (JsonValue branch : view.path("branches")) {
             String id = branch.path("branch").asString("");
@@ -207,10 +209,13 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
                 others.add(id);
             } else if (!Vote.READ_ONLY.wireName().equals(branch.path("vote").asString(""))) {
                 listed.add(id);
+                if (!branch.hasNonNull("vote")) {
+                    held.add(new BranchId(id));
+                }
             }
         }
         listed.forEach(id -> others.remove(PlaceholderBranches.idOf(new BranchId(id))));
-        return new EarlierBranches(listed, !others.isEmpty());
+        return new EarlierBranches(listed, held, !others.isEmpty());
     }
 
     private Found findActive(TransactionId id) {

@@ -150,6 +150,35 @@ class HeldBranchesTest {
                 .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "ledger", "prepared", null))));
     }
 
+    @Test
+    void resumedSagaCannotCommitFailedWorkInABranchOfAnEarlierTurn() {
+        BranchRegistry failed = resumed("1");
+        failed.calls().recordErrorResponse(failed.calls().open(), held("1", "i-1"));
+        BranchRegistry lost = resumed("1");
+        lost.calls().recordLost(lost.calls().open(), null, "no answer");
+        BranchRegistry leftOutEarlier = resumed("1");
+        leftOutEarlier.calls().recordResponse(leftOutEarlier.calls().open(), held("2.1", "i-1"));
+
+        assertThat(List.of(failed, lost, leftOutEarlier))
+                .extracting(turn -> ((CompletionIntent.Abort) turn.sealForCompletion())
+                        .cause()
+                        .reason())
+                .containsExactly("held-with-failed-work", "lost-call", "held-with-failed-work");
+    }
+
+    @Test
+    void resumedSagaContinuesEarlierBranchesAndBeginsNewOnes() {
+        BranchRegistry turn = resumed("1");
+        turn.calls().recordResponse(turn.calls().open(), held("1", "i-1"));
+        turn.calls().recordResponse(turn.calls().open(), held("r1.2", "i-2"));
+
+        assertThat(turn.sealForCompletion()).isInstanceOf(CompletionIntent.Commit.class);
+    }
+
+    private static BranchRegistry resumed(String heldEarlier) {
+        return BranchRegistry.ofResumedSaga(new BranchId("r1"), List.of(new BranchId(heldEarlier)), BANK, true);
+    }
+
     private static Entry notice(String cause) {
         return new Entry(new BranchId("4.f"), BANK, Vote.READ_ONLY, null, cause);
     }

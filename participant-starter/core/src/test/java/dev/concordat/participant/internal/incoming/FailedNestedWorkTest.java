@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.incoming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.CallBranches;
+import dev.concordat.participant.internal.branch.LocalBranches;
+import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a callee's report of failed work in held branches survives repeats and redirects. */
@@ -65,6 +68,28 @@ class FailedNestedWorkTest {
         nested.recordErrorResponse(nested.open(), new BranchesHeader(List.of(HELD)));
 
         assertThat(call.mustNotRedirect(303)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void replacedAttemptRefusesARedirectOnlyInAConversation(PrepareMode mode) throws CallRejectedException {
+        IncomingCall call = open(mode);
+        CallBranches nested = call.scope().branches().calls();
+        nested.recordAbandoned(nested.open(), null);
+
+        assertThat(call.mustNotRedirect(303)).isEqualTo(mode == PrepareMode.ON_REQUEST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 1", "503, 0"})
+    void repeatReportsOwnHeldWorkUnlessItWasUndone(int firstStatus, int notices) throws CallRejectedException {
+        IncomingCall first = open(PrepareMode.ON_REQUEST);
+        LocalBranches local = first.scope().branches().local();
+        local.recordJoin(local.open(), new BranchId("1"), "i-1", LocalWork.UNKNOWN);
+        first.finish(false, firstStatus, null);
+
+        assertThat(causes(open(PrepareMode.ON_REQUEST).finish(false, 409, null)))
+                .hasSize(notices);
     }
 
     private IncomingCall open(PrepareMode mode) throws CallRejectedException {
