@@ -13,8 +13,8 @@ import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.StrictMode;
-import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.EarlierExecutions;
+import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.propagation.ChannelBeanPostProcessor;
@@ -462,7 +462,7 @@ class GrpcCallsTest {
                 locator,
                 alone.features(),
                 alone.policy(),
-new EarlierExecutions())));
+                new EarlierExecutions())));
     }
 
     private Channel serve(Consumer<InProcessServerBuilder> customizer, ServerCalls.UnaryMethod<String, String> handler)

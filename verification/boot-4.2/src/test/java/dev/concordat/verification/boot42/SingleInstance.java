@@ -27,6 +27,6 @@ final class SingleInstance {
                 }),
                 TransactionFeatures.of(),
                 ScopePolicy.DEFAULT,
-new EarlierExecutions());
+                new EarlierExecutions());
     }
 }

@@ -68,7 +68,7 @@ record BranchList(
             } else if (state instanceof Missing
                     || state instanceof Open
                     || (state instanceof Lost lost && !lost.abandoned())) {
-                entries.add(new Entry(branch, participantOf(state), Vote.REFUSED));
+                entries.add(new Entry(branch, state.mayBePreparedAt(self).orElse(self), Vote.REFUSED));
             }
         });
         entries.addAll(held.successEntries());
@@ -162,10 +162,6 @@ record BranchList(
                 || !held.isEmpty()
                 || branches.values().stream()
                         .anyMatch(state -> state.mayBePreparedAt(self).isPresent());
-    }
-
-    private ParticipantName participantOf(RegisteredBranch state) {
-        return state instanceof Lost lost && lost.participant() != null ? lost.participant() : self;
     }
 
     private static BranchRequest request(BranchId branch, ParticipantName participant, Vote vote) {

@@ -61,6 +61,7 @@ public final class Conversation {
     private final Deque<Call> activeCalls = new ArrayDeque<>();
     private final Set<Call> completedCalls = new LinkedHashSet<>();
     private final Set<Call> enteredAfterNestedCall = new LinkedHashSet<>();
+    private boolean hasFailedWork;
     private @Nullable String rollbackReason;
     private @Nullable String endReason;
     private @Nullable Vote vote;
@@ -104,8 +105,7 @@ public final class Conversation {
         if (keepWork) {
             completedCalls.add(call);
         } else if (enteredAfterNestedCall.contains(call)) {
-            setRollbackOnly(
-                    "call " + call.branchId() + " failed, and the work of a nested call precedes its savepoint");
+            hasFailedWork = true;
         }
     }
 
@@ -143,6 +143,9 @@ public final class Conversation {
         }
         if (rollbackReason != null) {
             return new VoteAction.RollBack(rollbackReason);
+        }
+        if (hasFailedWork) {
+            return new VoteAction.RollBack("a call failed, and the work of a nested call precedes its savepoint");
         }
         return activeCalls.isEmpty()
                 ? new VoteAction.PrepareTransaction()

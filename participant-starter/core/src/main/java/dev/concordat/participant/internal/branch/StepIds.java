@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.branch;
 
 import dev.concordat.protocol.BranchId;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Marks the branch ids of saga steps, such as {@code 2.0s.0tcc}. Recovery and phase two have only the id, at any instance and after a
@@ -9,6 +11,7 @@ import dev.concordat.protocol.BranchId;
 public final class StepIds {
 
     private static final String MARKER = "0s.";
+    private static final Pattern TURN = Pattern.compile("(?:r(\\d{1,9})\\.)?(?:t(\\d{1,9})\\.)?.*");
 
     private StepIds() {}
 
@@ -38,6 +41,12 @@ public final class StepIds {
     public static boolean isUnorderedTry(BranchId branch) {
         return !isStep(branch)
                 && ResourceTag.nameIn(branch).filter(StepIds::isStepResource).isPresent();
+    }
+
+    /** Returns a number that grows with the saga turn, which the prefix of the id names. */
+    public static long turnOf(BranchId branch) {
+        Matcher turn = TURN.matcher(branch.value());
+        return (Long.parseLong(turn.replaceFirst("0$1")) << 32) + Long.parseLong(turn.replaceFirst("0$2"));
     }
 
     /** Returns the SQL {@code like} pattern that matches the ids of steps. */

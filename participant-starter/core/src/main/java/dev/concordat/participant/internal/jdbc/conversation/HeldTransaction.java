@@ -2,11 +2,15 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Conversation.VoteAction;
+import dev.concordat.participant.internal.branch.StepIds;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -78,6 +82,14 @@ final class HeldTransaction {
                     + heldConnection.session().schema()
                     + ") differ from those of the call that began it. Use SET LOCAL in"
                     + " each local transaction, or use prepare = ON_RETURN");
+        }
+    }
+
+    /** Rejects a call that an earlier turn of a saga has lost. The turn that began this branch does not know of it. */
+    void checkTurn(BranchScope scope) {
+        BranchId call = scope.branches().ownBranch().orElse(key().branch());
+        if (SagaContext.of(scope).isPresent() && StepIds.turnOf(call) < StepIds.turnOf(key().branch())) {
+            throw conversationLock.refusal("call " + call + " belongs to an earlier turn of the saga");
         }
     }
 

@@ -111,6 +111,7 @@ public final class HeldTransactions implements AutoCloseable {
             if (isNew) {
                 return beginFirst(scope, held, applicationConnection);
             }
+            held.checkTurn(scope);
             held.checkSession(applicationConnection.session());
             boolean readOnly = applicationConnection.isDeclaredReadOnly();
             applicationConnection.returnToPool();

@@ -3,11 +3,13 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.jdbc.ConversationFixture;
 import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.BranchId;
@@ -20,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests an instance's held transactions, from the first call to the outcome. */
 @Timeout(60)
@@ -43,6 +47,24 @@ class HeldTransactionsTest {
         work.commit();
         scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         return work.key();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t1.1, 1.1", "t10.1, t9.1", "r1.1, t5.2.1", "r1.t2.1, r1.1", "r2.1, r1.t7.1"})
+    void callOfAnEarlierSagaTurnCannotJoinABranchThatALaterTurnBegan(String later, String earlier) throws SQLException {
+        BranchKey key = keep(sagaCall(later));
+
+        assertThatThrownBy(() -> fixture.begin(sagaCall(earlier))).hasMessageContaining("earlier turn");
+
+        assertThat(keep(sagaCall(later + "0"))).isEqualTo(key);
+        assertThat(keep(sagaCall("r3.1"))).isEqualTo(key);
+        assertThat(held.vote(key).orElseThrow().vote()).isEqualTo(Vote.PREPARED);
+    }
+
+    private static BranchScope sagaCall(String branch) {
+        BranchScope scope = ConversationFixture.call(branch);
+        scope.extend(mock(SagaContext.class));
+        return scope;
     }
 
     @Test
