@@ -12,8 +12,6 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,25 +21,12 @@ import org.junit.jupiter.api.Test;
 class RecoveryIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Pattern INQUIRY = Pattern.compile("\"transaction\":\"(\\w+)\",\"branch\":\"([\\w.]+)\"");
 
     private final StubCoordinator coordinator = new StubCoordinator();
 
     @AfterEach
     void stop() {
         coordinator.close();
-    }
-
-    private static StubCoordinator.Response outcome(StubCoordinator.Request request, String outcome) {
-        if (!request.path().endsWith("/outcomes")) {
-            return StubCoordinator.committing(request);
-        }
-        Matcher inquiry = INQUIRY.matcher(request.body());
-        assertThat(inquiry.find()).isTrue();
-        return new StubCoordinator.Response(
-                200,
-                "{\"outcomes\":[{\"transaction\":\"" + inquiry.group(1) + "\",\"branch\":\"" + inquiry.group(2)
-                        + "\",\"outcome\":\"" + outcome + "\"}]}");
     }
 
     @Test
@@ -51,7 +36,7 @@ class RecoveryIT {
             first.bean(Journeys.class).run(() -> first.bean(Notes.class).write("a"));
             assertThat(first.prepared()).hasSize(1);
         }
-        coordinator.respondWith(request -> outcome(request, "pending"));
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "pending"));
         try (RunningNotes second = RunningNotes.start(
                 database,
                 "bank",
@@ -66,7 +51,7 @@ class RecoveryIT {
                             > 3);
             assertThat(second.prepared()).hasSize(1);
 
-            coordinator.respondWith(request -> outcome(request, "commit"));
+            coordinator.respondWith(request -> StubCoordinator.answering(request, "commit"));
 
             await().atMost(LIMIT).until(() -> second.prepared().isEmpty());
             assertThat(second.notes()).containsExactly("a");
@@ -75,8 +60,8 @@ class RecoveryIT {
 
     @Test
     void inquiryMarksATimedOutBranchAsExpired() throws Exception {
-        coordinator.respondWith(
-                request -> outcome(request, request.body().contains("\"expired\":true") ? "abort" : "pending"));
+        coordinator.respondWith(request ->
+                StubCoordinator.answering(request, request.body().contains("\"expired\":true") ? "abort" : "pending"));
         try (RunningNotes bank = RunningNotes.start(
                 "bank",
                 coordinator,
@@ -97,7 +82,7 @@ class RecoveryIT {
 
     @Test
     void foreignPreparedTransactionsAreNeverTouched() {
-        coordinator.respondWith(request -> outcome(request, "abort"));
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "abort"));
         try (RunningNotes bank = RunningNotes.start(
                 "bank", coordinator, "concordat.recovery.grace=0s", "concordat.recovery.interval=50ms")) {
             for (String gid : new String[] {

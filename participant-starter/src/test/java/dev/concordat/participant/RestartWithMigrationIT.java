@@ -21,8 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +46,6 @@ class RestartWithMigrationIT {
     /** How long the coordinators do not respond; kept shorter than a real outage to keep the build fast. */
     private static final Duration DOWNTIME = Duration.ofMillis(Long.getLong("away.millis", 2_000));
 
-    private static final Pattern INQUIRY = Pattern.compile("\"transaction\":\"(\\w+)\",\"branch\":\"([\\w.]+)\"");
     private static final String TRANSACTION = TransactionId.of(1_700_000_000_000L, new byte[TransactionId.RANDOM_BYTES])
             .value();
     private static final String HELD = "concordat:concordat:" + TRANSACTION + ":1:bank:3600000";
@@ -124,14 +121,7 @@ class RestartWithMigrationIT {
                 return StubCoordinator.proxying(request);
             }
         }
-        Matcher inquiry = INQUIRY.matcher(request.body());
-        if (!request.path().endsWith("/outcomes") || !inquiry.find()) {
-            return StubCoordinator.committing(request);
-        }
-        return new StubCoordinator.Response(
-                200,
-                "{\"outcomes\":[{\"transaction\":\"" + inquiry.group(1) + "\",\"branch\":\"" + inquiry.group(2)
-                        + "\",\"outcome\":\"" + outcome + "\"}]}");
+        return StubCoordinator.answering(request, outcome);
     }
 
     private RunningNotes start(SchemaChange schemaChange, String... more) {

@@ -423,7 +423,7 @@ class SeveralDatabasesIT {
         });
         assertThat(prepared("orders", t)).hasSize(1);
         assertThat(prepared("stock", t)).hasSize(1);
-        coordinator.respondWith(SeveralDatabasesIT::committed);
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "commit"));
         try (RunningShop restarted = RunningShop.start(
                 databases,
                 coordinator,
@@ -438,21 +438,6 @@ class SeveralDatabasesIT {
             assertThat(prepared("orders", t)).isEmpty();
             assertThat(prepared("stock", t)).isEmpty();
         }
-    }
-
-    private static StubCoordinator.Response committed(StubCoordinator.Request request) {
-        if (!request.path().endsWith("/outcomes")) {
-            return StubCoordinator.committing(request);
-        }
-        StringBuilder outcomes = new StringBuilder();
-        Matcher inquiry = Pattern.compile("\"transaction\":\"(\\w+)\",\"branch\":\"([\\w.]+)\"")
-                .matcher(request.body());
-        while (inquiry.find()) {
-            outcomes.append(outcomes.isEmpty() ? "" : ",")
-                    .append("{\"transaction\":\"" + inquiry.group(1) + "\",\"branch\":\"" + inquiry.group(2)
-                            + "\",\"outcome\":\"commit\"}");
-        }
-        return new StubCoordinator.Response(200, "{\"outcomes\":[" + outcomes + "]}");
     }
 
     private Tenants tenants() {
