@@ -19,6 +19,7 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
@@ -104,6 +105,24 @@ public class Bank {
     @ConditionalOnProperty("bank.services")
     DataSource orders(Product product, Setup setup) throws SQLException {
         return setup.createDataSource(product, 2);
+    }
+
+    /** The managers are beans, as in any Spring Boot application, so that the starter observes their transactions. */
+    @Bean
+    JdbcTransactionManager firstTransactions(DataSource first) {
+        return new JdbcTransactionManager(first);
+    }
+
+    @Bean
+    @ConditionalOnProperty("bank.services")
+    JdbcTransactionManager secondTransactions(DataSource second) {
+        return new JdbcTransactionManager(second);
+    }
+
+    @Bean
+    @ConditionalOnProperty("bank.services")
+    JdbcTransactionManager orderTransactions(DataSource orders) {
+        return new JdbcTransactionManager(orders);
     }
 
     /** With the default of five connections per service, most callers would wait. */

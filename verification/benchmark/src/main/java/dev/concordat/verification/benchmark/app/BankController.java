@@ -3,12 +3,13 @@ package dev.concordat.verification.benchmark.app;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
-import javax.sql.DataSource;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -32,19 +33,23 @@ class BankController {
 
     BankController(
             Product product,
-            List<DataSource> sources,
+            List<JdbcTransactionManager> managers,
             Bank.Setup setup,
             RestClient.Builder client,
             ApplicationAvailability availability) {
         this.product = product;
-        this.databases = sources.stream()
-                .map(source -> new Accounts(product.localTransactions(source), new JdbcTemplate(source)))
+        this.databases = managers.stream()
+                .map(manager -> new Accounts(product.localTransactions(manager), jdbc(manager)))
                 .toList();
-        this.orders = new Orders(product.localTransactions(sources.getLast()), new JdbcTemplate(sources.getLast()));
+        this.orders = new Orders(product.localTransactions(managers.getLast()), jdbc(managers.getLast()));
         this.services = setup.services();
         this.client = client.defaultRequest(request -> product.headers().forEach(request::header))
                 .build();
         this.availability = availability;
+    }
+
+    private static JdbcTemplate jdbc(JdbcTransactionManager manager) {
+        return new JdbcTemplate(Objects.requireNonNull(manager.getDataSource()));
     }
 
     @PostMapping("/accounts/{account}/{amount}")

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.xa.PGXADataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionOperations;
 
 /** Narayana, with its usual pool (Agroal) and its default log on the local disk. It covers one process only. */
@@ -59,7 +60,7 @@ final class Narayana implements Product {
     }
 
     @Override
-    public TransactionOperations localTransactions(DataSource source) {
+    public TransactionOperations localTransactions(JdbcTransactionManager manager) {
         return TransactionOperations.withoutTransaction();
     }
 }

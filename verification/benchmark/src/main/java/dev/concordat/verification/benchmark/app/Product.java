@@ -29,8 +29,8 @@ interface Product {
         return pool;
     }
 
-    default TransactionOperations localTransactions(DataSource source) {
-        TransactionTemplate template = new TransactionTemplate(new JdbcTransactionManager(source));
+    default TransactionOperations localTransactions(JdbcTransactionManager manager) {
+        TransactionTemplate template = new TransactionTemplate(manager);
         // @Transactional names a transaction after its method.
         template.setName(Accounts.class.getName() + ".add");
         return template;
