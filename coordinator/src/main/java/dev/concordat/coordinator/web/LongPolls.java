@@ -8,6 +8,7 @@ import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.springframework.http.HttpHeaders;
@@ -39,15 +40,15 @@ public final class LongPolls {
      * @return false if the node or the connection does not allow this, so that the caller has to run the poll
      */
     public boolean tryDefer(HttpServletRequest request, Function<BooleanSupplier, Object> poll) {
-        DeferredRequestMetrics.Sample sample = new DeferredRequestMetrics.Sample();
+        Optional<PollMetrics.Sample> sample = PollMetrics.sampleOf(request);
         boolean deferred = mode == PollMode.DEFERRED
                 && DeferredResponse.tryDefer(isClosed -> {
                     Content content = run(poll, isClosed);
-                    sample.stop(content.status());
+                    sample.ifPresent(started -> started.stop(content.status()));
                     return content;
                 });
         if (deferred) {
-            sample.attachTo(request);
+            sample.ifPresent(PollMetrics.Sample::defer);
         }
         return deferred;
     }
