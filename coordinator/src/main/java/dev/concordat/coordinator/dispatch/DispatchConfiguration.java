@@ -6,6 +6,7 @@ import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.PendingAcknowledgements;
 import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.runtime.SharedVoting;
 import dev.concordat.coordinator.runtime.StateView;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
@@ -35,6 +36,16 @@ class DispatchConfiguration {
             DispatchSettings settings,
             InstantSource clock) {
         return new PrepareRound(view, gateway, circuitBreakers, settings, new MonotonicClock(clock), new Random());
+    }
+
+    @Bean
+    SharedVoting sharedVoting(
+            StateView view,
+            @Qualifier("votingGateway") Gateway gateway,
+            CircuitBreakers circuitBreakers,
+            DispatchSettings settings,
+            InstantSource clock) {
+        return new SharedPrepareRound(view, gateway, circuitBreakers, settings, new MonotonicClock(clock));
     }
 
     @Bean

@@ -224,7 +224,8 @@ final class VotePlan {
         return voted;
     }
 
-    private static @Nullable Vote vote(BranchResult result) {
+    /** Returns null for a result that is no vote. */
+    static @Nullable Vote vote(BranchResult result) {
         try {
             return Vote.fromWire(result.result());
         } catch (IllegalArgumentException unknownResult) {

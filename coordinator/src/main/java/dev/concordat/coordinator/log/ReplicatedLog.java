@@ -47,6 +47,11 @@ public interface ReplicatedLog extends AutoCloseable {
         return false;
     }
 
+    /** Returns {@link LogStatus#ready} of the current status, at less cost. */
+    default boolean isReadyLeader() {
+        return status().ready();
+    }
+
     /** Returns this node's view of the cluster. Never blocks. */
     LogStatus status();
 

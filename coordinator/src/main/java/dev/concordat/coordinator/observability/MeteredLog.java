@@ -77,6 +77,11 @@ public final class MeteredLog implements ReplicatedLog {
     }
 
     @Override
+    public boolean isReadyLeader() {
+        return log.isReadyLeader();
+    }
+
+    @Override
     public LogStatus status() {
         return log.status();
     }

@@ -3,15 +3,14 @@ package dev.concordat.coordinator.rest;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Requester;
+import dev.concordat.coordinator.runtime.SharedVoting;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.BatchItems;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.protocol.CommitRequest;
-import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
-import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.TransactionId;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -21,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Commits several transactions of one caller together, so that they share an HTTP request and a log entry. */
+/** Commits several transactions of one caller together, so that they share an HTTP request, prepare orders and a log entry. */
 @RestController
 @Tag(name = "Transactions")
 final class CommitsController {
@@ -37,8 +38,14 @@ final class CommitsController {
     private final TransactionController transactions;
     private final BatchItems batchItems;
     private final AdmissionLimiter admissionLimiter;
+    private final SharedVoting voting;
 
-    CommitsController(TransactionController transactions, BatchItems batchItems, AdmissionLimiter admissionLimiter) {
+    CommitsController(
+            TransactionController transactions,
+            BatchItems batchItems,
+            AdmissionLimiter admissionLimiter,
+            SharedVoting voting) {
+        this.voting = voting;
         this.admissionLimiter = admissionLimiter;
         this.transactions = transactions;
         this.batchItems = batchItems;
@@ -50,13 +57,22 @@ final class CommitsController {
             operationId = "commits",
             summary = "Decide several transactions in one call",
             description = "The transactions are independent. Each result has the status and body that a single"
-                    + " commit request with await: decision would return. Every branch must have its vote. With"
-                    + " the header Concordat-Await the request waits briefly for them.")
+                    + " commit request with await: decision would return. With"
+                    + " the header Concordat-Await the request waits briefly for them. Every branch must have its vote,"
+                    + " unless requestVotes is true. A commit whose votes are late then gets 503 votes-pending, and must"
+                    + " be sent alone.")
     @ApiResponse(responseCode = "200", description = "a result for each commit, in request order")
-    CommitsResponse commits(@RequestBody CommitsRequest request, HttpServletRequest http) {
+    CommitsResponse commits(@RequestBody CommitsBody request, HttpServletRequest http) {
         List<PendingCall<GroupedAnswer>> pending = new ArrayList<>();
-        for (GroupedCommit commit : request.commits()) {
-            pending.add(begin(commit, http, pending.isEmpty()));
+        List<SharedVoting.Request> missingVotes = new ArrayList<>();
+        for (CommitsBody.Item commit : request.commits()) {
+            pending.add(begin(commit, http, pending.isEmpty(), request.requestVotes() ? missingVotes::add : null));
+        }
+        if (!missingVotes.isEmpty()) {
+            admissionLimiter.runWithoutPermits(() -> {
+                voting.requestVotes(missingVotes);
+                return true;
+            });
         }
         List<Supplier<GroupedAnswer>> results = new ArrayList<>();
         boolean allComplete = true;
@@ -84,13 +100,18 @@ final class CommitsController {
                         ::join;
     }
 
-    private PendingCall<GroupedAnswer> begin(GroupedCommit commit, HttpServletRequest http, boolean first) {
+    private PendingCall<GroupedAnswer> begin(
+            CommitsBody.Item commit,
+            HttpServletRequest http,
+            boolean first,
+            @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         CommitRequest single = new CommitRequest(null, commit.branches(), "decision");
         Requester requester = Requesters.of(http, commit.traceparent());
         return batchItems.begin(
                 Callers.of(http),
                 first,
                 TransactionId.parse(commit.transaction()),
-                () -> transactions.beginCommit(commit.transaction(), single, requester, http));
+                () -> transactions.beginCommit(
+                        commit.transaction(), single, commit.receipts(), requester, http, sharedVotes));
     }
 }

@@ -4,7 +4,6 @@ import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.HotCall;
 import dev.concordat.coordinator.web.request.NoContent;
 import dev.concordat.protocol.CommitRequest;
-import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TimedLockRequest;
@@ -27,9 +26,9 @@ class HotCalls {
     }
 
     @Bean
-    HotCall<CommitsRequest> commitsOften(CommitsController commits) {
+    HotCall<CommitsBody> commitsOften(CommitsController commits) {
         return new HotCall<>(
-                "/v1/commits", Role.CLIENT, CommitsRequest.class, (id, body, http) -> commits.commits(body, http));
+                "/v1/commits", Role.CLIENT, CommitsBody.class, (id, body, http) -> commits.commits(body, http));
     }
 
     @Bean

@@ -13,8 +13,6 @@ import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
-import dev.concordat.protocol.CommitsRequest;
-import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesRequest;
@@ -61,7 +59,7 @@ final class TransactionBodyReaders implements BodyReaders {
                 this::branch,
                 CommitRequest.class,
                 this::commit,
-                CommitsRequest.class,
+                CommitsBody.class,
                 this::commits,
                 AbortRequest.class,
                 this::abort,
@@ -130,25 +128,30 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.optionalValue("await", text -> Texts.oneOf(text, "completion", "decision")));
     }
 
-    private CommitsRequest commits(JsonFields fields) {
-        List<GroupedCommit> commits = fields.list("commits", this::groupedCommit);
+    private CommitsBody commits(JsonFields fields) {
+        boolean requestVotes = Boolean.TRUE.equals(fields.optionalFlag("requestVotes"));
+        List<CommitsBody.Item> commits = fields.list("commits", item -> batchedCommit(item, requestVotes));
         if (commits.size() > Limits.MAX_COMMITS) {
             throw Problem.TOO_LARGE.because(
                     "A call carries at most " + Limits.MAX_COMMITS + " commits: split the list.");
         }
-        return new CommitsRequest(commits);
+        return new CommitsBody(commits, requestVotes);
     }
 
-    private GroupedCommit groupedCommit(JsonFields fields) {
+    private CommitsBody.Item batchedCommit(JsonFields fields, boolean requestVotes) {
         String transaction = fields.value("transaction", TransactionId::parse).value();
         List<BranchRequest> branches = branches(fields);
-        if (branches == null || branches.stream().anyMatch(branch -> branch.vote() == null)) {
+        if (branches == null || (!requestVotes && branches.stream().anyMatch(branch -> branch.vote() == null))) {
             throw Problem.INVALID_REQUEST.because(
                     "Each commit in a list must include its branches with their votes, so that it does not"
                             + " wait for the participants of another: send commits without votes separately, to"
-                            + " /v1/transactions/{id}/commit.");
+                            + " /v1/transactions/{id}/commit, or in a list with requestVotes: true.");
         }
-        return new GroupedCommit(transaction, branches, fields.optionalText("traceparent", Texts.MAX_NAME));
+        return new CommitsBody.Item(
+                transaction,
+                branches,
+                fields.optionalText("traceparent", Texts.MAX_NAME),
+                fields.optionalRawText("receipts"));
     }
 
     private AbortRequest abort(JsonFields fields) {

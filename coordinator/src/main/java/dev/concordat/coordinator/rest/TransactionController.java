@@ -6,6 +6,7 @@ import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Requester;
+import dev.concordat.coordinator.runtime.SharedVoting;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
@@ -42,6 +43,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -151,15 +153,24 @@ final class TransactionController {
             @RequestBody(required = false) @Nullable CommitRequest body,
             HttpServletRequest http) {
         CommitRequest request = body == null ? new CommitRequest(null, null, null) : body;
-        return beginCommit(id, request, Requesters.of(http), http).await();
+        String receipts = String.join(", ", Collections.list(http.getHeaders(ReceiptsHeader.NAME)));
+        return beginCommit(id, request, receipts, Requesters.of(http), http, null)
+                .await();
     }
 
     /**
      * Starts a commit without waiting for it.
      *
      * @param http the request that carried the commit, alone or in a batch
+     * @param sharedVotes takes the request for the missing votes of a commit in a batch
      */
-    PendingCall<Object> beginCommit(String id, CommitRequest request, Requester requester, HttpServletRequest http) {
+    PendingCall<Object> beginCommit(
+            String id,
+            CommitRequest request,
+            @Nullable String receipts,
+            Requester requester,
+            HttpServletRequest http,
+            @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         TransactionId transaction = identifiers.transaction(id);
         // A client that sends this header repeats the request for as long as it wants to wait. Older versions need the
         // wait in the body.
@@ -170,7 +181,7 @@ final class TransactionController {
                         branchConverter.convert(request.branches()),
                         effectiveTimeout(request.timeout()),
                         await)
-                .withReceipts(receipts(http));
+                .withReceipts(parseReceipts(receipts));
         String finisher = http.getHeader(FinishesHeader.NAME);
         if (awaitsDelivery || !await.isZero()) {
             delayedDeliveries.release(transaction);
@@ -178,16 +189,15 @@ final class TransactionController {
             delayedDeliveries.announce(transaction, finisher);
         }
         PendingCall<Reply> pending = awaitsDelivery
-                ? deliveryWatch.watch(transaction, () -> coordinator.beginCommit(commitSpec, requester))
-                : coordinator.beginCommit(commitSpec, requester);
+                ? deliveryWatch.watch(transaction, () -> coordinator.beginCommit(commitSpec, requester, sharedVotes))
+                : coordinator.beginCommit(commitSpec, requester, sharedVotes);
         Function<GlobalTransaction, Object> view = MinimalView.isPreferred(http) ? MinimalView::of : viewMapper::of;
         return pending.map(reply -> view.apply(committedOrThrow(reply)));
     }
 
-    private static Map<BranchId, Long> receipts(HttpServletRequest http) {
+    private static Map<BranchId, Long> parseReceipts(@Nullable String receipts) {
         try {
-            return ReceiptsHeader.parse(
-                    String.join(", ", Collections.list(http.getHeaders(ReceiptsHeader.NAME))), null);
+            return ReceiptsHeader.parse(receipts, null);
         } catch (IllegalArgumentException e) {
             throw Problem.INVALID_REQUEST.because("The header " + ReceiptsHeader.NAME + " is malformed: "
                     + e.getMessage() + ". Send items such as \"1\";sum=\"00000000000000ff\".");

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.Reply;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a commit request to its decision by executing the steps of its {@link CommitPlan} on the calling thread. */
@@ -16,19 +17,51 @@ final class CommitFlow implements PendingCall<Reply> {
     /** The pending entry of the next step, until its reply is consumed. */
     private @Nullable PendingCall<Reply> pendingEntry;
 
-    /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
-    CommitFlow(LogAccess log, VotingRound voting, InstantSource clock, CommitSpec commitSpec) {
+    private boolean awaitsSharedVotes;
+
+    /**
+     * Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns.
+     *
+     * @param sharedVotes takes the request for missing votes, which the caller then passes to {@link SharedVoting}; null if the
+     *     commit runs its own round
+     */
+    CommitFlow(
+            LogAccess log,
+            VotingRound voting,
+            InstantSource clock,
+            CommitSpec commitSpec,
+            @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         this.log = log;
         this.voting = voting;
         this.clock = clock;
         this.commitSpec = commitSpec;
         this.plan = new CommitPlan(commitSpec, System.nanoTime());
-        this.nextStep = plan.start();
-        this.pendingEntry = nextStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null;
+        // Elsewhere the read comes first: a node without a leader must fail fast, and not wait for a round's timeout.
+        boolean skipsRead = commitSpec.lacksVotes() && (sharedVotes != null || log.isLeader());
+        this.nextStep = skipsRead ? plan.start(log.applied(), clock.millis()) : plan.start();
+        this.pendingEntry = beginEntry(nextStep);
+        if (sharedVotes != null && nextStep instanceof CommitPlan.Step.RequestVotes request) {
+            awaitsSharedVotes = true;
+            sharedVotes.accept(new SharedVoting.Request(
+                    commitSpec.id(), request.branches(), commitSpec.trace(), this::onSharedVotes));
+        }
+    }
+
+    private @Nullable PendingCall<Reply> beginEntry(CommitPlan.Step step) {
+        return step instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null;
+    }
+
+    private void onSharedVotes(RoundResult round) {
+        awaitsSharedVotes = false;
+        nextStep = plan.onVotes(round);
+        pendingEntry = beginEntry(nextStep);
     }
 
     @Override
     public @Nullable Reply awaitFirstEntry() {
+        if (awaitsSharedVotes) {
+            throw new VotesPendingException();
+        }
         Reply reply = pendingEntry == null ? null : pendingEntry.awaitFirstEntry();
         if (reply == null) {
             return null;

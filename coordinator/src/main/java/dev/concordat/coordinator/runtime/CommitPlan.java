@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Decides the steps that take one commit request to its decision. Each method takes the result of a step and returns
  * the next step. Pure except for its own fields, and not thread-safe.
  *
- * <p>A branch list that carries all votes costs one entry and nothing else. Any other request first gets a dry run on
- * the result of a linearizable read. The state machine is pure, so applying the command to a copy shows, without a
- * write, whether votes are missing or the result is already determined.
+ * <p>A branch list that carries all votes costs one entry and nothing else. Any other request first gets a dry run. The state
+ * machine is pure, so applying the command to a copy shows, without a write, whether votes are missing or the result is already
+ * determined. A result counts only if the copy comes from a linearizable read.
  */
 final class CommitPlan {
 
@@ -76,8 +76,25 @@ final class CommitPlan {
         this.proposal = commitSpec.toCommand(commitSpec.branches());
     }
 
+    /** Returns the first step on a node whose state may be out of date. */
     Step start() {
         return propose(proposal);
+    }
+
+    /**
+     * Like {@link #start()}, but requests the votes that are missing in the applied state without reading first. If that state is
+     * out of date, the requests are needless but harmless, because only the log or a read determines the response.
+     */
+    Step start(CoordinatorState applied, long wallMillis) {
+        return !hasAllVotes(proposal)
+                        && dryRun(applied, wallMillis) instanceof Reply.Rejected rejected
+                        && rejected.rejection() instanceof Rejection.VotesMissing
+                ? onProposalReply(rejected)
+                : start();
+    }
+
+    private Reply dryRun(CoordinatorState state, long wallMillis) {
+        return Protocol.apply(state, proposal, new LogTime(wallMillis)).reply();
     }
 
     /** Applies the command unless a dry run shows that it would change nothing. */
@@ -120,8 +137,7 @@ final class CommitPlan {
      * @throws InsufficientSpaceException if the log has no space and there is no decision yet
      */
     Step onRead(CoordinatorState state, long wallMillis) {
-        Reply dryRunReply =
-                Protocol.apply(state, proposal, new LogTime(wallMillis)).reply();
+        Reply dryRunReply = dryRun(state, wallMillis);
         boolean changesState = dryRunReply instanceof Reply.Accepted accepted && accepted.changed();
         if (!changesState) {
             spaceRefusal = null;

@@ -50,6 +50,11 @@ public record CommitSpec(
         return new CommitSpec(id, branches, receipts, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace);
     }
 
+    /** Whether a listed branch has no vote. */
+    boolean lacksVotes() {
+        return branches.stream().anyMatch(branch -> branch.vote() == null);
+    }
+
     /** Creates the commit command with these branches. */
     Command.DecideCommit toCommand(List<BranchSpec> votedBranches) {
         return new Command.DecideCommit(id, votedBranches, owner, operator, trace);

@@ -21,6 +21,7 @@ import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,15 @@ public final class Coordinator {
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
     public PendingCall<Reply> beginCommit(CommitSpec commitSpec, Requester requester) {
+        return beginCommit(commitSpec, requester, null);
+    }
+
+    /**
+     * Starts a commit of a batch. If it passes a request to {@code sharedVotes}, give that to {@link SharedVoting} before {@link
+     * PendingCall#awaitFirstEntry}, which throws {@link VotesPendingException} unless the votes have arrived.
+     */
+    public PendingCall<Reply> beginCommit(
+            CommitSpec commitSpec, Requester requester, @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         requireLevelFor(commitSpec.branches());
         transactionAdmission.admit(commitSpec.id(), log.applied());
         // A node that has just started must query the cluster before it may write the caller's name.
@@ -144,13 +154,21 @@ public final class Coordinator {
         return new CommitCall(
                 commitSpec,
                 requester,
-                ownerWritable ? startFlow(commitSpec, requester.principal(), null, requester) : null);
+                ownerWritable ? startFlow(commitSpec, requester.principal(), null, requester, sharedVotes) : null);
     }
 
     private CommitFlow startFlow(
-            CommitSpec commitSpec, @Nullable String owner, @Nullable String operator, Requester requester) {
+            CommitSpec commitSpec,
+            @Nullable String owner,
+            @Nullable String operator,
+            Requester requester,
+            @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         return new CommitFlow(
-                log, voting, clock, commitSpec.withCaller(owner, operator, traceIfSupported(requester.trace())));
+                log,
+                voting,
+                clock,
+                commitSpec.withCaller(owner, operator, traceIfSupported(requester.trace())),
+                sharedVotes);
     }
 
     private final class CommitCall implements PendingCall<Reply> {
@@ -177,7 +195,7 @@ public final class Coordinator {
         @Override
         public Reply await() {
             OwnerStamping.StampedCall blockingCommit = (owner, operator) ->
-                    startFlow(commitSpec, owner, operator, requester).await();
+                    startFlow(commitSpec, owner, operator, requester, null).await();
             return awaitCompletion(
                     commitSpec,
                     callAsOwner == null

@@ -115,6 +115,11 @@ public final class LogAccess {
         return log.applied();
     }
 
+    /** Whether this node believes that it leads, so that its applied state is most likely current. */
+    boolean isLeader() {
+        return log.isReadyLeader();
+    }
+
     /** Whether the feature level is active. Waits briefly for that of a cluster that has just started. */
     boolean isLevelActive(int level) {
         // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or

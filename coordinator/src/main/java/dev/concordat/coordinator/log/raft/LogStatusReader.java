@@ -47,6 +47,10 @@ final class LogStatusReader {
                 indices(info));
     }
 
+    boolean isReadyLeader() {
+        return division.getInfo().isLeaderReady();
+    }
+
     private List<Member> members(DivisionInfo info, @Nullable RaftPeerId leader) {
         Map<String, Progress> progress = progress(info);
         List<Member> members = new ArrayList<>();

@@ -235,6 +235,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public boolean isReadyLeader() {
+        return status.isReadyLeader();
+    }
+
+    @Override
     public LogStatus status() {
         return status.read();
     }

@@ -36,6 +36,7 @@ public enum Problem {
     INTERNAL_ERROR("internal-error", 500, "The coordinator failed"),
     UNAVAILABLE("unavailable", 503, "The cluster cannot decide now"),
     OVERLOADED("overloaded", 503, "The coordinator is overloaded"),
+    VOTES_PENDING("votes-pending", 503, "The votes did not arrive in time for the batch"),
     CUT_UNAVAILABLE("cut-unavailable", 503, "No consistent snapshot can be taken now"),
     HISTORY_UNAVAILABLE("history-unavailable", 503, "The history cannot be read now"),
     OUTCOME_UNKNOWN("outcome-unknown", 504, "The outcome of the call is unknown");

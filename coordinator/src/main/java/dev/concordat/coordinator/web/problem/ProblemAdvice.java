@@ -7,6 +7,7 @@ import dev.concordat.coordinator.runtime.OverloadedException;
 import dev.concordat.coordinator.runtime.RecentlyRestoredException;
 import dev.concordat.coordinator.runtime.ShuttingDownException;
 import dev.concordat.coordinator.runtime.UnavailableException;
+import dev.concordat.coordinator.runtime.VotesPendingException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -88,6 +89,10 @@ public final class ProblemAdvice {
             case OverloadedException overloaded ->
                 Problem.OVERLOADED.because("Rejected before anything was decided, because " + overloaded.getMessage()
                         + ": retry later with the same body.");
+            case VotesPendingException pending ->
+                Problem.VOTES_PENDING.because(
+                        "Nothing was decided, because not all votes arrived in time for the batch:"
+                                + " send this commit alone, to /v1/transactions/{id}/commit.");
             case IndeterminateException indeterminate ->
                 Problem.OUTCOME_UNKNOWN.because(
                         "The cluster did not respond in time. The outcome is unknown: the command may or may not"
