@@ -6,14 +6,13 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
-import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
-import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,13 +88,13 @@ final class TransactionRoutes {
 
     private CommitsResponse commitAll(Router.Request request) throws InterruptedException {
         List<GroupedAnswer> responses = new ArrayList<>();
-        for (GroupedCommit item : request.body(CommitsRequest.class).commits()) {
+        for (CommitBatch.Item item : request.body(CommitBatch.class).commits()) {
             Response response;
             try {
                 response = commit(
                         TransactionId.parse(item.transaction()),
                         new CommitRequest(null, item.branches(), null),
-                        Map.of());
+                        ReceiptsHeader.parse(item.receipts(), null));
             } catch (Problem problem) {
                 response = problem.response();
             }

@@ -2,9 +2,7 @@ package dev.concordat.participant.internal.coordinator.client;
 
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
-import dev.concordat.protocol.AwaitHeader;
-import dev.concordat.protocol.CommitsRequest;
-import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
@@ -22,20 +20,13 @@ import java.util.function.Supplier;
  */
 final class CommitBatcher {
 
-    /**
-     * The limit on concurrent requests. A batch gets its response when its slowest commit is complete, so the limit
-     * covers all requests that can start within {@link AwaitHeader#LONGEST}: the unbatched ones, and one per {@link CommitBatchPlan#MAX_LINGER}. A
-     * hanging participant then cannot block commits that do not involve it.
-     */
-    static final int MAX_IN_FLIGHT = 10 + CommitBatchPlan.MAX_UNBATCHED;
-
     private final LongSupplier nanos;
     private final Sender sender;
     private final Scheduler scheduler;
     private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
     /** Guarded by its own monitor. */
-    private final CommitBatchPlan<QueuedCommit> plan = new CommitBatchPlan<>(MAX_IN_FLIGHT);
+    private final CommitBatchPlan<QueuedCommit> plan;
 
     /** Sends a batch to the node. */
     interface Sender {
@@ -47,12 +38,14 @@ final class CommitBatcher {
     /** The request that sends a commit without batching. */
     record SingleRequest(int length, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
 
-    private record QueuedCommit(GroupedCommit commit, SingleRequest single, CompletableFuture<RequestResult> reply)
+    private record QueuedCommit(CommitBatch.Item commit, SingleRequest single, CompletableFuture<RequestResult> reply)
             implements CommitBatchPlan.Item {
 
         @Override
         public int length() {
-            return single.length();
+            // Escaping at most doubles the receipts, which a single request has in a header.
+            return single.length()
+                    + (commit.receipts() == null ? 0 : 2 * commit.receipts().length());
         }
 
         @Override
@@ -67,7 +60,8 @@ final class CommitBatcher {
         void schedule(Runnable task, long delay);
     }
 
-    CommitBatcher(LongSupplier nanos, Sender sender, Scheduler scheduler) {
+    CommitBatcher(int maxInFlight, LongSupplier nanos, Sender sender, Scheduler scheduler) {
+        this.plan = new CommitBatchPlan<>(maxInFlight);
         this.nanos = nanos;
         this.sender = sender;
         this.scheduler = scheduler;
@@ -77,7 +71,7 @@ final class CommitBatcher {
      * Queues a commit. The future never completes exceptionally; canceling it removes the commit if it has not been
      * sent yet.
      */
-    CompletableFuture<RequestResult> submit(GroupedCommit commit, SingleRequest single) {
+    CompletableFuture<RequestResult> submit(CommitBatch.Item commit, SingleRequest single) {
         QueuedCommit queued = new QueuedCommit(commit, single, new CompletableFuture<>());
         synchronized (plan) {
             plan.add(queued);
@@ -134,13 +128,13 @@ final class CommitBatcher {
             if (batch.size() == 1) {
                 return batch.get(0).single().request().get();
             }
-            List<GroupedCommit> commits =
+            List<CommitBatch.Item> commits =
                     batch.stream().map(QueuedCommit::commit).toList();
             Duration maxTimeout = batch.stream()
                     .map(queued -> queued.single().timeout())
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            return sender.post("/v1/commits", Json.wire().write(new CommitsRequest(commits)), maxTimeout);
+            return sender.post("/v1/commits", Json.wire().write(CommitBatch.of(commits)), maxTimeout);
         } catch (RuntimeException e) {
             // Do not throw: other commits may be in this batch or waiting for it, and this may be a background thread.
             return CompletableFuture.completedFuture(new RequestResult.NotDelivered("not sent: " + e));
@@ -165,11 +159,25 @@ final class CommitBatcher {
         JsonValue responses = ResponseBodies.tree(body).path("answers");
         for (int i = 0; i < batch.size(); i++) {
             QueuedCommit queued = batch.get(i);
-            queued.reply().complete(read(queued.commit(), responses.path(i)));
+            RequestResult result = read(queued.commit(), responses.path(i));
+            if (CommitBatchPlan.needsOwnRequest(result)) {
+                sendAlone(queued);
+            } else {
+                queued.reply().complete(result);
+            }
         }
     }
 
-    private static RequestResult read(GroupedCommit commit, JsonValue response) {
+    /** The batch has decided nothing about this commit, so the result of its own request is that of the attempt. */
+    private void sendAlone(QueuedCommit queued) {
+        if (queued.isAwaited()) {
+            CompletableFuture<RequestResult> request = startRequest(List.of(queued));
+            var unused = queued.reply().whenComplete((reply, failure) -> request.cancel(true));
+            var unusedResult = request.thenAccept(queued.reply()::complete);
+        }
+    }
+
+    private static RequestResult read(CommitBatch.Item commit, JsonValue response) {
         JsonValue body = response.path("body");
         return CommitBatchPlan.resultFor(
                 commit.transaction(),

@@ -1,9 +1,10 @@
 package dev.concordat.participant.internal.coordinator.client;
 
+import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.HedgeBudget;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
-import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.LeaderHeader;
+import dev.concordat.protocol.internal.CommitBatch;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -44,8 +45,8 @@ public final class CoordinatorTransport {
     private final ClusterCheck clusterCheck;
     private volatile Runnable preferredNodeListener = () -> {};
 
-    /** Commits share a batch only if they need the same headers. */
-    private record BatchKey(Endpoint node, CommitMode mode) {}
+    /** Commits share a batch only if they need the same headers. Those with all their votes wait for no other's votes. */
+    private record BatchKey(Endpoint node, CommitMode mode, boolean needsVotes) {}
 
     CoordinatorTransport(CoordinatorSettings settings) {
         this(settings, InetAddress::getAllByName);
@@ -99,10 +100,11 @@ public final class CoordinatorTransport {
         return "no coordinator has been found by " + settings.nodes().origin();
     }
 
-    private CommitBatcher batcherFor(Endpoint node, CommitMode mode) {
+    private CommitBatcher batcherFor(Endpoint node, CommitMode mode, boolean needsVotes) {
         return batchers.computeIfAbsent(
-                new BatchKey(node, mode),
+                new BatchKey(node, mode, needsVotes),
                 unused -> new CommitBatcher(
+                        CommitBatchPlan.maxInFlight(needsVotes),
                         System::nanoTime,
                         (path, body, timeout) -> attempt(
                                 request("POST", path, body, mode.headers(Map.of(), timeout), node, timeout),
@@ -171,13 +173,9 @@ public final class CoordinatorTransport {
                 requestBudget);
     }
 
-    /**
-     * Posts a commit.
-     *
-     * @param commit its form in a batch; null if it must be sent alone, because it needs a voting round
-     */
+    /** Posts a commit, alone or in a batch. */
     RequestResult commit(
-            @Nullable GroupedCommit commit,
+            CommitBatch.Item commit,
             String path,
             String body,
             Map<String, String> headers,
@@ -190,12 +188,8 @@ public final class CoordinatorTransport {
                     Supplier<CompletableFuture<RequestResult>> sendUnbatched = () -> attempt(
                             request("POST", path, body, mode.headers(headers, timeout), node, timeout),
                             caller.equals(Thread.currentThread()) ? inlineWait : Duration.ZERO);
-                    return commit == null
-                            ? sendUnbatched.get()
-                            : batcherFor(node, mode)
-                                    .submit(
-                                            commit,
-                                            new CommitBatcher.SingleRequest(body.length(), timeout, sendUnbatched));
+                    return batcherFor(node, mode, commit.needsVotes())
+                            .submit(commit, new CommitBatcher.SingleRequest(body.length(), timeout, sendUnbatched));
                 },
                 requestBudget);
     }

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.coordinator.request;
 
+import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.ProblemType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +31,17 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
     /** Up to this many commits, in flight or waiting, none waits for another. */
     public static final int MAX_UNBATCHED = 4;
 
+    /**
+     * The limit on concurrent requests for commits with all their votes. A batch gets its response when its slowest commit is
+     * complete, so the limit covers all requests that can start within {@link AwaitHeader#LONGEST}: the unbatched ones, and one per
+     * {@link #MAX_LINGER}. A hanging participant then cannot block commits that do not involve it.
+     */
+    public static final int MAX_IN_FLIGHT = 10 + MAX_UNBATCHED;
+
     private static final int OK = 200;
+    private static final String VOTES_PENDING = "votes-pending";
+    private static final RequestResult NEEDS_OWN_REQUEST =
+            new RequestResult.NotDelivered("the votes did not arrive in time for the batch");
 
     /** Overhead per commit in bytes, in addition to its own request. */
     private static final int OVERHEAD_BYTES = 200;
@@ -68,6 +80,11 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
      */
     public CommitBatchPlan(int maxInFlight) {
         this.maxInFlight = maxInFlight;
+    }
+
+    /** Returns the limit on concurrent requests. There is none if votes are needed, because a single commit may wait long for them. */
+    public static int maxInFlight(boolean needsVotes) {
+        return needsVotes ? Integer.MAX_VALUE : MAX_IN_FLIGHT;
     }
 
     /** Queues a commit for the next group with free space. */
@@ -143,8 +160,16 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
      * @param type the problem type; empty if the result is not a problem
      */
     public static RequestResult resultFor(String requestedId, String returnedId, int status, String type, String body) {
-        return returnedId.equals(requestedId)
-                ? RequestResult.of(status, type, body, "a coordinator")
-                : new RequestResult.Lost("the batch response has no result for this commit");
+        if (!returnedId.equals(requestedId)) {
+            return new RequestResult.Lost("the batch response has no result for this commit");
+        }
+        return ProblemType.slugOf(type).equals(VOTES_PENDING)
+                ? NEEDS_OWN_REQUEST
+                : RequestResult.of(status, type, body, "a coordinator");
+    }
+
+    /** Whether this result of {@link #resultFor} means that the commit must now be sent alone, to the same node. */
+    public static boolean needsOwnRequest(RequestResult result) {
+        return result.equals(NEEDS_OWN_REQUEST);
     }
 }

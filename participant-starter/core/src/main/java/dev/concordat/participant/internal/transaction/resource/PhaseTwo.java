@@ -13,6 +13,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +41,9 @@ public final class PhaseTwo implements AutoCloseable {
     private final Duration defaultTimeout;
     private final int threadsPerLane;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
+    /** The votes in progress. A repeated order waits for the first, so that a slow vote occupies only one thread. */
+    private final ConcurrentMap<BranchKey, FutureTask<OrderResult>> votes = new ConcurrentHashMap<>();
+
     private final ThreadFactory threadFactory = DaemonThreads.numbered("concordat-phase-two-");
 
     /**
@@ -62,7 +67,12 @@ public final class PhaseTwo implements AutoCloseable {
 
     /** Executes the order with a different timeout. Work that takes longer continues in the background. */
     public Map<BranchKey, OrderResult> execute(Order order, Collection<BranchKey> branches, Duration timeout) {
-        return run(order, branches, branch -> router.execute(order, branch), timeout);
+        return run(
+                order,
+                branches,
+                branch ->
+                        order == Order.PREPARE ? startVote(branch) : start(branch, () -> router.execute(order, branch)),
+                timeout);
     }
 
     /**
@@ -73,38 +83,72 @@ public final class PhaseTwo implements AutoCloseable {
         return run(
                 order,
                 branches,
-                branch -> {
+                branch -> start(branch, () -> {
                     router.rollBackIfHeld(branch);
                     return router.execute(order, branch);
-                },
+                }),
                 defaultTimeout);
     }
 
     /** Rolls back branches that a failed call prepared here, and returns those that are definitely rolled back. */
     public Set<BranchKey> withdraw(Collection<BranchKey> branches) {
         Set<BranchKey> rolledBack = new LinkedHashSet<>();
-        run(Order.ABORT, branches, router::withdraw, defaultTimeout).forEach((branch, result) -> {
-            if (result.result() == AbortResult.DONE) {
-                rolledBack.add(branch);
-            }
-        });
+        run(Order.ABORT, branches, branch -> start(branch, () -> router.withdraw(branch)), defaultTimeout)
+                .forEach((branch, result) -> {
+                    if (result.result() == AbortResult.DONE) {
+                        rolledBack.add(branch);
+                    }
+                });
         return rolledBack;
     }
 
-    private Map<BranchKey, OrderResult> run(
-            Order order, Collection<BranchKey> branches, Function<BranchKey, OrderResult> work, Duration timeout) {
-        Map<BranchKey, FutureTask<OrderResult>> tasks = new LinkedHashMap<>();
-        for (BranchKey branch : branches) {
-            tasks.computeIfAbsent(branch, key -> {
-                FutureTask<OrderResult> task = new FutureTask<>(() -> work.apply(key));
-                try {
-                    lanes.computeIfAbsent(router.lane(key), this::createPool).execute(task);
-                } catch (RejectedExecutionException e) {
-                    task.cancel(false);
-                }
-                return task;
-            });
+    private FutureTask<OrderResult> startVote(BranchKey branch) {
+        FutureTask<OrderResult> task = new FutureTask<>(() -> {
+            try {
+                return router.execute(Order.PREPARE, branch);
+            } finally {
+                votes.remove(branch);
+            }
+        });
+        FutureTask<OrderResult> earlier = votes.putIfAbsent(branch, task);
+        if (earlier != null) {
+            return earlier;
         }
+        boolean accepted = false;
+        try {
+            accepted = trySubmit(branch, task);
+        } finally {
+            if (!accepted) {
+                votes.remove(branch);
+            }
+        }
+        return task;
+    }
+
+    private FutureTask<OrderResult> start(BranchKey branch, Callable<OrderResult> work) {
+        FutureTask<OrderResult> task = new FutureTask<>(work);
+        trySubmit(branch, task);
+        return task;
+    }
+
+    /** Cancels the task if its lane is full. */
+    private boolean trySubmit(BranchKey branch, FutureTask<OrderResult> task) {
+        try {
+            lanes.computeIfAbsent(router.lane(branch), this::createPool).execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            task.cancel(false);
+            return false;
+        }
+    }
+
+    private Map<BranchKey, OrderResult> run(
+            Order order,
+            Collection<BranchKey> branches,
+            Function<BranchKey, FutureTask<OrderResult>> start,
+            Duration timeout) {
+        Map<BranchKey, FutureTask<OrderResult>> tasks = new LinkedHashMap<>();
+        branches.forEach(branch -> tasks.computeIfAbsent(branch, start));
         long deadline = System.nanoTime() + timeout.toNanos();
         Map<BranchKey, OrderResult> results = new LinkedHashMap<>();
         tasks.forEach((branch, task) ->
@@ -114,11 +158,10 @@ public final class PhaseTwo implements AutoCloseable {
 
     private static Optional<OrderResult> awaitResult(
             Order order, BranchKey branch, FutureTask<OrderResult> task, long deadline) {
-        if (task.isCancelled()) {
-            return retryLater(order, "too many branches are waiting");
-        }
         try {
             return Optional.of(task.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS));
+        } catch (CancellationException e) {
+            return retryLater(order, "too many branches are waiting");
         } catch (ExecutionException e) {
             LOG.warn(
                     "Could not execute a commit or rollback, which will be"

@@ -3,11 +3,12 @@ package dev.concordat.participant.internal.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.verification.support.Ports;
 import java.net.URI;
 import java.time.Duration;
@@ -70,14 +71,17 @@ class BusyCommonPoolTest {
     void commitIsNotBlockedByAHangingRequest() {
         AtomicInteger sent = new AtomicInteger();
         CommitBatcher groups = new CommitBatcher(
-                System::nanoTime, (path, body, timeout) -> new CompletableFuture<>(), new ClientThreads()::schedule);
+                CommitBatchPlan.MAX_IN_FLIGHT,
+                System::nanoTime,
+                (path, body, timeout) -> new CompletableFuture<>(),
+                new ClientThreads()::schedule);
         CommitBatcher.SingleRequest hangs = new CommitBatcher.SingleRequest(1, BUDGET, () -> {
             sent.incrementAndGet();
             return new CompletableFuture<RequestResult>();
         });
 
         for (int i = 0; i < 2; i++) {
-            var unused = groups.submit(new GroupedCommit(TRANSACTION.value(), List.of(), null), hangs);
+            var unused = groups.submit(new CommitBatch.Item(TRANSACTION.value(), List.of(), null, null), hangs);
         }
 
         await().atMost(BUDGET).until(() -> sent.get() == 2);

@@ -8,8 +8,8 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.BranchRequest;
-import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.internal.CommitBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,8 @@ class CommitBatcherTest {
     private final List<SentRequest> sent = new ArrayList<>();
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 7);
     private final List<Runnable> scheduled = new ArrayList<>();
-    private final CommitBatcher groups = new CommitBatcher(now::get, this::post, (task, delay) -> scheduled.add(task));
+    private final CommitBatcher groups = new CommitBatcher(
+            CommitBatchPlan.MAX_IN_FLIGHT, now::get, this::post, (task, delay) -> scheduled.add(task));
 
     private CompletableFuture<RequestResult> post(String path, String body, Duration timeout) {
         List<String> transactions = JsonMapper.shared()
@@ -63,8 +64,8 @@ class CommitBatcherTest {
     }
 
     private CompletableFuture<RequestResult> submit(String transaction, int length) {
-        GroupedCommit commit =
-                new GroupedCommit(transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null);
+        CommitBatch.Item commit = new CommitBatch.Item(
+                transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null, null);
         return groups.submit(
                 commit, new CommitBatcher.SingleRequest(length, TIMEOUT, () -> sent("alone", List.of(transaction))));
     }
@@ -137,7 +138,7 @@ class CommitBatcherTest {
     /** The wait limit may expire between the two calls. */
     @Test
     void commitThatJustHadToWaitSchedulesAnotherCheck() {
-        CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitBatcher.MAX_IN_FLIGHT);
+        CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitBatchPlan.MAX_IN_FLIGHT);
         CommitBatchPlan.Item commit = mock();
         when(commit.isAwaited()).thenReturn(true);
         IntStream.range(0, 4).forEach(i -> plan.add(commit));
@@ -150,15 +151,15 @@ class CommitBatcherTest {
 
     @Test
     void unresponsiveNodeGetsFewRequests() {
-        for (int i = 0; i < 3 * CommitBatcher.MAX_IN_FLIGHT; i++) {
+        for (int i = 0; i < 3 * CommitBatchPlan.MAX_IN_FLIGHT; i++) {
             submit(i, i + 1);
             advance(CommitBatchPlan.MAX_LINGER);
         }
-        assertThat(sent).hasSize(CommitBatcher.MAX_IN_FLIGHT);
+        assertThat(sent).hasSize(CommitBatchPlan.MAX_IN_FLIGHT);
 
         sent.get(1).response().complete(committed());
 
-        assertThat(last().transactions()).hasSize(2 * CommitBatcher.MAX_IN_FLIGHT);
+        assertThat(last().transactions()).hasSize(2 * CommitBatchPlan.MAX_IN_FLIGHT);
     }
 
     @Test
@@ -284,7 +285,7 @@ class CommitBatcherTest {
 
     @Test
     void unsendableCommitDoesNotAffectOthers() {
-        GroupedCommit commit = new GroupedCommit("t", List.of(), null);
+        CommitBatch.Item commit = new CommitBatch.Item("t", List.of(), null, null);
 
         CompletableFuture<RequestResult> reply =
                 groups.submit(commit, new CommitBatcher.SingleRequest(0, TIMEOUT, () -> {
