@@ -168,6 +168,11 @@ public final class ConversationFixture implements ApplicationConnection {
     }
 
     @Override
+    public SessionProfile profileBeforeHolding(TransactionId transaction, String mark) {
+        return profile(transaction);
+    }
+
+    @Override
     public SessionProfile profile(TransactionId transaction) {
         return new SessionProfile(String.valueOf(session.schema()), "app", Connection.TRANSACTION_READ_COMMITTED);
     }

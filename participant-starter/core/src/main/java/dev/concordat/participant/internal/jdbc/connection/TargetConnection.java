@@ -127,8 +127,18 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public SessionProfile profile(TransactionId transaction) throws SQLException {
+        return profile(transaction, () -> guard.driver().profile(current()));
+    }
+
+    @Override
+    public SessionProfile profileBeforeHolding(TransactionId transaction, String mark) throws SQLException {
+        return profile(transaction, () -> guard.driver().profileBeforeHolding(current(), transaction, mark));
+    }
+
+    private SessionProfile profile(TransactionId transaction, BorrowedConnection.Work<SessionProfile> query)
+            throws SQLException {
         return route.profile(transaction, () -> {
-            SessionProfile profile = guard.driver().profile(current());
+            SessionProfile profile = query.run();
             return requestedIsolation() == 0 ? profile : profile.withoutIsolation();
         });
     }

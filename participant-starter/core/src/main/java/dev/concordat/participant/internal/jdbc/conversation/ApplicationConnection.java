@@ -20,6 +20,9 @@ public interface ApplicationConnection {
     /** Returns where the connection's statements run. May query the server. */
     SessionProfile profile(TransactionId transaction) throws SQLException;
 
+    /** Like {@link #profile}, for work that is about to begin a held transaction. May begin that with this mark already. */
+    SessionProfile profileBeforeHolding(TransactionId transaction, String mark) throws SQLException;
+
     /** Returns the isolation level that the application has asked for; zero if it accepts the default. */
     int requestedIsolation();
 

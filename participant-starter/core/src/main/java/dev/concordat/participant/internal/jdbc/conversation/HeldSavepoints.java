@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
-import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +29,19 @@ final class HeldSavepoints {
     /** Begins a unit of work and returns its savepoint. The first begins the transaction instead, and has none. */
     @Nullable
     String begin(String instanceMark, boolean readOnly) throws SQLException {
-        ConversationSql sql = transaction.openBranch().conversation();
         if (!begun) {
-            transaction.openBranch().begin(heldConnection.connection());
-            heldConnection.execute(sql.mark(
-                    transaction.key().transaction(),
-                    instanceMark,
-                    heldConnection.session().ordinal()));
+            transaction
+                    .openBranch()
+                    .beginHeld(
+                            heldConnection.connection(),
+                            instanceMark,
+                            heldConnection.session().ordinal());
             begun = true;
             return null;
         }
         String savepoint = "concordat_" + ++count;
-        heldConnection.execute(sql.savepoint(savepoint, readOnlySavepoint, readOnly));
+        heldConnection.execute(
+                transaction.openBranch().conversation().savepoint(savepoint, readOnlySavepoint, readOnly));
         readOnlySavepoint = readOnly ? savepoint : null;
         return savepoint;
     }

@@ -129,7 +129,7 @@ final class HeldTransaction {
             try {
                 String savepoint = work.isSingleStatement() && enlistment.hasBegun()
                         ? savepoints.share(enlistment.savepoint())
-                        : savepoints.begin(HeldTransactions.sessionMark(instance()), work.isReadOnly());
+                        : savepoints.begin(manager.sessionMark(), work.isReadOnly());
                 enlistment.recordStart(savepoint, savepoints.isReadOnlyEnforced());
                 work.recordStart(savepoint, conversationLock.nestedCommitCount());
             } finally {

@@ -51,6 +51,7 @@ public final class HeldTransactions implements AutoCloseable {
     static final String STOPPED = "the instance that held it has stopped";
 
     private final String instance;
+    private final String sessionMark;
     private final HeldAdmission admission;
     private final DeferredCallbacks callbacks;
     private final ScheduledThreadPoolExecutor scheduler;
@@ -72,6 +73,7 @@ public final class HeldTransactions implements AutoCloseable {
 
     public HeldTransactions(String instance, HeldLimits limits, DeferredCallbacks callbacks) {
         this.instance = instance;
+        this.sessionMark = sessionMark(instance);
         this.admission = new HeldAdmission(instance, limits);
         this.callbacks = callbacks;
         this.scheduler = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concordat-held-transactions"));
@@ -106,6 +108,10 @@ public final class HeldTransactions implements AutoCloseable {
 
     DeferredCallbacks callbacks() {
         return callbacks;
+    }
+
+    String sessionMark() {
+        return sessionMark;
     }
 
     /** Shortens the instance id to fit a mark. Keeps the end, where process incarnations differ. */
@@ -152,7 +158,9 @@ public final class HeldTransactions implements AutoCloseable {
         if (applicationConnection.session().modified() && holds(scope.transaction())) {
             throw Refusals.sessionChangedBySql(scope.transaction());
         }
-        SessionProfile profile = applicationConnection.profile(scope.transaction());
+        SessionProfile profile = holds(scope.transaction()) || hasEnded(scope.transaction())
+                ? applicationConnection.profile(scope.transaction())
+                : applicationConnection.profileBeforeHolding(scope.transaction(), sessionMark);
         while (true) {
             HeldTransaction held;
             boolean isNew = false;

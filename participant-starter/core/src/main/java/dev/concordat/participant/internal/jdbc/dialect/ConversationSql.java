@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
-import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -11,13 +10,6 @@ public interface ConversationSql {
 
     /** The maximum length of an instance's mark, which consists of letters, digits and {@code ._-?}. */
     int MARK_LENGTH = 31;
-
-    /**
-     * Returns the SQL that makes {@link BranchStore#holders} return this mark for as long as the transaction is open.
-     *
-     * @param ordinal distinguishes the branches of the transaction that this instance holds in the database at one time
-     */
-    String mark(TransactionId transaction, String mark, int ordinal);
 
     /**
      * Returns the SQL that sets the savepoint at which a unit of work begins.

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -41,6 +42,15 @@ public interface DriverView {
 
     /** Queries the session's profile. Leaves no transaction open that was not open before. */
     SessionProfile profile(Connection connection) throws SQLException;
+
+    /**
+     * Like {@link #profile}, for a connection whose transaction is about to be held. Where that needs no further round trip, it
+     * also begins the transaction with the mark of {@link OpenBranch#beginHeld}.
+     */
+    default SessionProfile profileBeforeHolding(Connection connection, TransactionId transaction, String mark)
+            throws SQLException {
+        return profile(connection);
+    }
 
     /**
      * Returns SQL that restores the session's present choice of schemas; empty if JDBC's setters can. Leaves no transaction

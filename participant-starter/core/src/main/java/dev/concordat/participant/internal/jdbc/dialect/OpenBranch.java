@@ -46,6 +46,13 @@ public interface OpenBranch {
     /** Sends what must precede the first statement. */
     void begin(Connection connection) throws SQLException;
 
+    /**
+     * Like {@link #begin}, and makes {@link BranchStore#holders} return this mark for as long as the transaction is open.
+     *
+     * @param ordinal distinguishes the branches of the transaction that this instance holds in the database at one time
+     */
+    void beginHeld(Connection connection, String mark, int ordinal) throws SQLException;
+
     /** Inspects SQL that is about to be executed, and may reject it; {@code sql} is null if the text is unknown. */
     void inspectSql(@Nullable String sql) throws SQLException;
 

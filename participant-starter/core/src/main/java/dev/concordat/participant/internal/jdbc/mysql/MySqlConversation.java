@@ -49,8 +49,9 @@ final class MySqlConversation implements ConversationSql {
                 + owner.participant() + "'";
     }
 
-    @Override
-    public String mark(TransactionId transaction, String mark, int ordinal) {
+    /** Returns the statement that inserts the mark. */
+    String mark(String mark, int ordinal) {
+        TransactionId transaction = key.transaction();
         if (ordinal >= PREFIXES.length()) {
             throw Guards.refuse(
                     transaction,

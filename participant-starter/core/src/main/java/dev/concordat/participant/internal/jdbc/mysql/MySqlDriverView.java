@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -117,11 +118,31 @@ final class MySqlDriverView implements DriverView {
     /** A query without tables opens no transaction. */
     @Override
     public SessionProfile profile(Connection connection) throws SQLException {
-        int isolation = connection.getTransactionIsolation();
-        return Sql.query(connection, "select coalesce(database(), ''), current_user()", row -> {
+        boolean withIsolation = hasIsolationVariable(connection.getMetaData());
+        String sql = "select coalesce(database(), ''), current_user()"
+                + (withIsolation ? ", @@session.transaction_isolation" : "");
+        return Sql.query(connection, sql, row -> {
             row.next();
-            return new SessionProfile(row.getString(1), row.getString(2), isolation);
+            String schema = row.getString(1);
+            String user = row.getString(2);
+            return new SessionProfile(
+                    schema, user, withIsolation ? isolation(row.getString(3)) : connection.getTransactionIsolation());
         });
+    }
+
+    /** MySQL has it since 8, and MariaDB since 11.1. */
+    private static boolean hasIsolationVariable(DatabaseMetaData server) throws SQLException {
+        int major = server.getDatabaseMajorVersion();
+        return major == 8 || major == 9 || major > 11 || (major == 11 && server.getDatabaseMinorVersion() >= 1);
+    }
+
+    private static int isolation(String name) {
+        return switch (name) {
+            case "SERIALIZABLE" -> Connection.TRANSACTION_SERIALIZABLE;
+            case "REPEATABLE-READ" -> Connection.TRANSACTION_REPEATABLE_READ;
+            case "READ-COMMITTED" -> Connection.TRANSACTION_READ_COMMITTED;
+            default -> Connection.TRANSACTION_READ_UNCOMMITTED;
+        };
     }
 
     @Override

@@ -85,6 +85,15 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public void begin(Connection connection) throws SQLException {
+        begin(connection, List.of());
+    }
+
+    @Override
+    public void beginHeld(Connection connection, String mark, int ordinal) throws SQLException {
+        begin(connection, List.of(conversation.mark(mark, ordinal)));
+    }
+
+    private void begin(Connection connection, List<String> writes) throws SQLException {
         if (driver.state() == DriverView.State.UNKNOWN) {
             throw MySqlRefusals.unknownDriver(key);
         }
@@ -97,7 +106,7 @@ final class XaBranch implements OpenBranch {
             settings.add("set transaction read only");
         }
         try {
-            xa.start(connection, settings);
+            xa.start(connection, settings, writes);
         } catch (SQLException e) {
             cleanUpAfterStart(connection, e);
             if (MySqlRefusals.ofStart(key, e) instanceof BranchRefusedException refused) {

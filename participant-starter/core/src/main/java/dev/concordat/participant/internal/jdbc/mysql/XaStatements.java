@@ -34,12 +34,20 @@ final class XaStatements {
         this.xid = xid.sql();
     }
 
-    /** Starts the transaction after the given SET statements. */
-    void start(Connection connection, List<String> settings) throws SQLException {
+    /** Starts the transaction after the given SET statements, and runs the writes to the fence table in it. */
+    void start(Connection connection, List<String> settings, List<String> writes) throws SQLException {
         List<String> statements = new ArrayList<>(settings);
         statements.add("xa start " + xid);
-        for (String sql : mariaDb && !settings.isEmpty() ? List.of(compound(statements)) : statements) {
+        if (mariaDb) {
+            statements.addAll(writes);
+            MySqlDatabase.execute(connection, statements.size() == 1 ? statements.get(0) : compound(statements));
+            return;
+        }
+        for (String sql : statements) {
             MySqlDatabase.execute(connection, sql);
+        }
+        for (String write : writes) {
+            MySqlDatabase.update(connection, write);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.sql.Connection;
@@ -69,6 +70,14 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public void begin(Connection connection) {}
+
+    /** The query for the session's profile has usually set the mark. */
+    @Override
+    public void beginHeld(Connection connection, String mark, int ordinal) throws SQLException {
+        if (!PostgresConversation.sessionName(key.transaction(), mark).equals(driver.setting("application_name"))) {
+            Sql.execute(connection, PostgresConversation.markSql(key.transaction(), mark));
+        }
+    }
 
     @Override
     public void inspectSql(@Nullable String sql) {

@@ -30,9 +30,12 @@ final class PostgresConversation implements ConversationSql {
                 .toList();
     }
 
-    @Override
-    public String mark(TransactionId transaction, String mark, int ordinal) {
-        return "set local application_name = '" + prefix(transaction) + mark + "'";
+    static String sessionName(TransactionId transaction, String mark) {
+        return prefix(transaction) + mark;
+    }
+
+    static String markSql(TransactionId transaction, String mark) {
+        return "set local application_name = '" + sessionName(transaction, mark) + "'";
     }
 
     @Override

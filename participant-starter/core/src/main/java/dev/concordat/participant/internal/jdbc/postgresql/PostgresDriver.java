@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -65,6 +66,24 @@ final class PostgresDriver implements DriverView {
                 : queryProfile(connection);
     }
 
+    /** The query gets a transaction of its own, because it would fix the snapshot and the isolation level of the next one. */
+    @Override
+    public SessionProfile profileBeforeHolding(Connection connection, TransactionId transaction, String mark)
+            throws SQLException {
+        if (physical == null || state() != State.IDLE || physical.getAutoCommit()) {
+            return profile(connection);
+        }
+        String sql = "begin; " + PROFILE + "; commit and chain; " + PostgresConversation.markSql(transaction, mark);
+        // Otherwise the driver would add its own BEGIN, and a savepoint if it has the option autosave.
+        return BorrowedConnection.inAutoCommit(physical, () -> {
+            try (Statement statement = physical.createStatement()) {
+                statement.execute(sql);
+                statement.getMoreResults();
+                return readProfile(statement.getResultSet());
+            }
+        });
+    }
+
     /** {@code setSchema} replaces the whole search path, of which {@code getSchema} returns one entry. */
     @Override
     public Optional<String> schemaResetSql(Connection connection) throws SQLException {
@@ -85,18 +104,20 @@ final class PostgresDriver implements DriverView {
     }
 
     private static SessionProfile queryProfile(Connection connection) throws SQLException {
-        return Sql.query(connection, PROFILE, row -> {
-            if (!row.next()) {
-                throw new SQLException("The server did not return the schema of the session");
-            }
-            int isolation =
-                    switch (row.getString(3)) {
-                        case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
-                        case "repeatable read" -> Connection.TRANSACTION_REPEATABLE_READ;
-                        default -> Connection.TRANSACTION_READ_COMMITTED;
-                    };
-            return new SessionProfile(row.getString(1), row.getString(2), isolation);
-        });
+        return Sql.query(connection, PROFILE, PostgresDriver::readProfile);
+    }
+
+    private static SessionProfile readProfile(ResultSet row) throws SQLException {
+        if (!row.next()) {
+            throw new SQLException("The server did not return the schema of the session");
+        }
+        int isolation =
+                switch (row.getString(3)) {
+                    case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
+                    case "repeatable read" -> Connection.TRANSACTION_REPEATABLE_READ;
+                    default -> Connection.TRANSACTION_READ_COMMITTED;
+                };
+        return new SessionProfile(row.getString(1), row.getString(2), isolation);
     }
 
     /** Returns a value that identifies the session's open transaction; null if the session cannot be queried. */
