@@ -101,8 +101,9 @@ public final class DubboProviderFilter implements Filter {
                 context.incoming().orElseThrow(() -> new CallRejectedException(Problem.NOT_A_PARTICIPANT));
         TransactionHeader header = IncomingCalls.parse(value);
         requireDirectUnaryCall(received, invocation);
-        requireNoOther(calls.holderLocator().findOtherHolder(header));
-        return Optional.of(calls.open(header, CallParameters.parse(value)));
+        CallParameters parameters = CallParameters.parse(value);
+        requireNoOther(calls.holderLocator().findOtherHolder(header, parameters));
+        return Optional.of(calls.open(header, parameters));
     }
 
     private static IncomingCall openReadOnly(

@@ -141,6 +141,7 @@ public final class FeignAdapter {
 
     private Response exchange(OutgoingCall call, Client client, Request request, Request.Options options)
             throws IOException {
+        call.markBlocking();
         String header = honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header();
         Response response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {

@@ -112,11 +112,12 @@ public final class GrpcServerAdapter {
             throw new CallRejectedException(new Problem(
                     Problem.NOT_IMPLEMENTED, "branch-refused", "Refused", GrpcMapping.STREAMS_ARE_READ_ONLY));
         }
-        Optional<Holder> holder = incoming.holderLocator().findOtherHolder(header);
+        CallParameters parameters = CallParameters.parse(value);
+        Optional<Holder> holder = incoming.holderLocator().findOtherHolder(header, parameters);
         if (holder.isPresent()) {
             throw new CallRejectedException(heldElsewhere(holder.get()));
         }
-        IncomingCall opened = incoming.open(header, CallParameters.parse(value));
+        IncomingCall opened = incoming.open(header, parameters);
         SocketAddress peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (UnverifiedRoute.isIndirect(value, UnverifiedRoute.parameter(peer))) {
             opened.markRouteUnverified();

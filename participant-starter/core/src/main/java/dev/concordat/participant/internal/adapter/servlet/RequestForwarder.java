@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
@@ -85,7 +87,8 @@ final class RequestForwarder {
             TransactionHeader header,
             CallParameters parameters)
             throws IOException {
-        Optional<Holder> holder = holderLocator.findOtherHolder(header);
+        Optional<Holder> listed = findListedHolder(header, parameters.holderList());
+        Optional<Holder> holder = listed.or(() -> holderLocator.findOtherHolder(header, parameters));
         if (holder.isEmpty()) {
             return false;
         }
@@ -106,9 +109,31 @@ final class RequestForwarder {
                     parameters.format(header.passedOn(instance, header.timeLeft()))
                             + (BranchContextFilter.isOnUnverifiedRoute(request) ? UnverifiedRoute.INDIRECT : ""),
                     header.timeLeft());
-            forward(request, response, context, holder.get(), base);
+            if (!tryForward(request, response, context, holder.get(), base)) {
+                if (listed.isPresent()
+                        && holderLocator.findRemoteHolder(header.transaction()).isEmpty()) {
+                    response.setHeader(BranchesHeader.NAME, "");
+                    Problems.send(response, Problem.notAccepting(Problem.HOLDER_LOST));
+                } else {
+                    refuseUnreachable(request, response, holder.get());
+                }
+            }
         }
         return true;
+    }
+
+    /** Finds the holder without a query of the database, which is left for the cases in which forwarding is impossible. */
+    private Optional<Holder> findListedHolder(TransactionHeader header, @Nullable HolderList list) {
+        return list == null || header.passedOnBy() != null
+                ? Optional.empty()
+                : holderLocator
+                        .findListedHolder(list)
+                        .filter(holder -> holder.base() != null && !holderLocator.isHeldLocally(header.transaction()));
+    }
+
+    private void refuseUnreachable(HttpServletRequest request, HttpServletResponse response, Holder holder)
+            throws IOException {
+        refuse(request, response, holder, "it cannot be reached at " + holder.base() + " from instance " + instance);
     }
 
     /** Forwards a call of a consistent read to the instance that holds its snapshot, or rejects it. */
@@ -118,20 +143,20 @@ final class RequestForwarder {
         URI base = holder.base();
         if (base == null) {
             refuse(request, response, holder, "no coordinator returned its URL");
-        } else {
-            forward(
-                    request,
-                    response,
-                    new Context(ReadOnlyHeader.NAME, snapshot.asForwarded().format(), snapshot.timeLeft()),
-                    holder,
-                    base);
+            return;
+        }
+        Context context =
+                new Context(ReadOnlyHeader.NAME, snapshot.asForwarded().format(), snapshot.timeLeft());
+        if (!tryForward(request, response, context, holder, base)) {
+            refuseUnreachable(request, response, holder);
         }
     }
 
     /** The header that carries the transaction or snapshot in the forwarded request. */
     private record Context(String name, String value, Duration timeLeft) {}
 
-    private void forward(
+    /** Returns false, and sends no response, if the holder accepts no connection. */
+    private boolean tryForward(
             HttpServletRequest request, HttpServletResponse response, Context header, Holder holder, URI base)
             throws IOException {
         HttpRequest outgoing;
@@ -139,14 +164,13 @@ final class RequestForwarder {
             outgoing = buildRequest(request, header, base);
         } catch (IllegalArgumentException e) {
             refuse(request, response, holder, "this request cannot be forwarded: " + e.getMessage());
-            return;
+            return true;
         }
         HttpResponse<InputStream> holderResponse;
         try {
             holderResponse = client.get().send(outgoing, BodyHandlers.ofInputStream());
         } catch (ConnectException | HttpConnectTimeoutException e) {
-            refuse(request, response, holder, "it cannot be reached at " + base + " from instance " + instance);
-            return;
+            return false;
         } catch (IOException e) {
             LOG.warn(
                     "A call was forwarded to the instance that holds its"
@@ -163,7 +187,7 @@ final class RequestForwarder {
                             "Response lost",
                             "the call was forwarded to instance " + holder.instance()
                                     + ", which holds the local transaction open, and its response was lost"));
-            return;
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while forwarding a call", e);
@@ -178,6 +202,7 @@ final class RequestForwarder {
             });
             body.transferTo(response.getOutputStream());
         }
+        return true;
     }
 
     private HttpRequest buildRequest(HttpServletRequest request, Context header, URI base) throws IOException {

@@ -19,6 +19,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
@@ -238,6 +239,7 @@ public final class BranchEnlistment {
         if (scope.rules().joinsEveryStatement()
                 && scope.enlistments().isEmpty()
                 && holds(scope)
+                && !isListedAsOnlyHolder(scope, database)
                 && database.resource().findRemoteHolder(scope.transaction()).isPresent()) {
             String detail = "concurrent calls began the transaction on two instances of "
                     + settings.get().owner().participant()
@@ -246,6 +248,14 @@ public final class BranchEnlistment {
             scope.branches().setGlobalRollbackOnly(new AbortCause("held-twice", detail));
             throw Guards.refuse(scope.transaction(), detail);
         }
+    }
+
+    private boolean isListedAsOnlyHolder(BranchScope scope, ParticipatingDatabase database) {
+        HolderList list = scope.holders().list(false);
+        return list != null
+                && list.excludesOthers(
+                        settings.get().owner().participant(),
+                        database.resource().held().instance());
     }
 
     /** Requires a place, so that a transaction that waits for one has no slot. */

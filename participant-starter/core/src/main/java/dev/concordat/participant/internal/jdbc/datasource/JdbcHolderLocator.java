@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.recovery.delivery.Callbacks;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.protocol.ParticipantName;
@@ -63,6 +64,20 @@ public final class JdbcHolderLocator implements HolderLocator {
     @Override
     public boolean hasEndedLocally(TransactionId transaction) {
         return entries().stream().anyMatch(entry -> entry.held().hasEnded(transaction));
+    }
+
+    @Override
+    public boolean isOnlyCandidate(HolderList list) {
+        return entries().stream()
+                .allMatch(entry -> list.excludesOthers(participant, entry.held().instance()));
+    }
+
+    @Override
+    public Optional<Holder> findListedHolder(HolderList list) {
+        List<String> instances = list.instancesOf(participant);
+        return instances.size() == 1 && !isOnlyCandidate(list)
+                ? Optional.of(findInstance(instances.get(0)))
+                : Optional.empty();
     }
 
     @Override

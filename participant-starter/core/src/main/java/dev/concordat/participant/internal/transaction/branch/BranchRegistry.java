@@ -285,6 +285,15 @@ public final class BranchRegistry {
         return ids;
     }
 
+    public ParticipantName participant() {
+        return self;
+    }
+
+    /** Returns the held branches that successful work has reported so far. */
+    public synchronized List<BranchRequest> heldBranches() {
+        return held.requests();
+    }
+
     /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */
     public synchronized List<BranchRequest> branchesToAbort() {
         return list().branchesToAbort();

@@ -31,7 +31,9 @@ public final class CallBranches {
     private final Set<BranchId> withWork = new LinkedHashSet<>();
     private final Set<BranchId> failed = new LinkedHashSet<>();
     private int workCount;
+    private int unanswered;
     private boolean mayHaveUnnamedBranches;
+    private boolean anyLost;
     private volatile boolean anyOpened;
     private volatile boolean anyFailed;
 
@@ -56,7 +58,9 @@ public final class CallBranches {
         synchronized (registry) {
             registry.requireTwoPhaseCommit();
             anyOpened = true;
-            return lifecycle.openCall();
+            BranchId call = lifecycle.openCall();
+            unanswered++;
+            return call;
         }
     }
 
@@ -73,6 +77,20 @@ public final class CallBranches {
     public boolean isOpen(BranchId branch) {
         synchronized (registry) {
             return lifecycle.isOpenCall(branch);
+        }
+    }
+
+    /** Whether at most one call has no response yet. */
+    public boolean hasNoConcurrentCalls() {
+        synchronized (registry) {
+            return unanswered <= 1;
+        }
+    }
+
+    /** Whether a call that has ended may have left a held branch which no successful response has named. */
+    public boolean mayHaveUnknownHolders() {
+        synchronized (registry) {
+            return anyLost || mayHaveUnnamedBranches || held.hasFailedWork();
         }
     }
 
@@ -144,6 +162,7 @@ public final class CallBranches {
         synchronized (registry) {
             if (!lifecycle.isSealed()) {
                 lifecycle.close(call, new Lost(participant, true));
+                anyLost = true;
             }
         }
     }
@@ -155,6 +174,7 @@ public final class CallBranches {
                 return;
             }
             lifecycle.close(call, new Lost(participant, false));
+            anyLost = true;
             if (!toleratesLostCalls) {
                 causes.add("lost-call", detail);
             }
@@ -202,6 +222,7 @@ public final class CallBranches {
     private void close(BranchId call, BranchesHeader header) {
         requireNestedIn(call, header);
         lifecycle.close(call, new Responded());
+        unanswered--;
         if (header.branches().stream().anyMatch(Entry::isLocked)) {
             registry.markLocked();
         }

@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param singleTransaction whether the callee must apply the rules of {@code concordat.single-transaction}
  * @param holders the connections that the transaction holds; null if the caller does not send them
+ * @param holderList the instances that hold them; null if the caller may not know all of them
  */
 public record CallParameters(
-        boolean singleTransaction, @Nullable Holders holders) {
+        boolean singleTransaction,
+        @Nullable Holders holders,
+        @Nullable HolderList holderList) {
 
-    public static final CallParameters NONE = new CallParameters(false, null);
+    public static final CallParameters NONE = new CallParameters(false, null, null);
 
     /** The response header with which a callee confirms the rules that it has applied. */
     public static final String RULES_HEADER = "Concordat-Rules";
@@ -32,13 +35,17 @@ public record CallParameters(
         StructuredField field = new StructuredField(value);
         field.string();
         Map<String, Object> parameters = field.parameters();
-        return new CallParameters(SINGLE_TRANSACTION.equals(parameters.get(RULES)), Holders.from(parameters));
+        return new CallParameters(
+                SINGLE_TRANSACTION.equals(parameters.get(RULES)),
+                Holders.from(parameters),
+                HolderList.from(parameters));
     }
 
     /** Returns the field value of this header with these parameters. */
     public String format(TransactionHeader header) {
         return header.format()
                 + (singleTransaction ? ";" + RULES + "=" + SINGLE_TRANSACTION : "")
-                + (holders == null ? "" : holders.format());
+                + (holders == null ? "" : holders.format())
+                + (holderList == null ? "" : holderList.format());
     }
 }

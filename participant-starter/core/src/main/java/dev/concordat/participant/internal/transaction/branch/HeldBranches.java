@@ -188,6 +188,11 @@ final class HeldBranches {
         return anySeen || !leftOut.isEmpty();
     }
 
+    /** Whether a branch may be held for a failed call. */
+    boolean hasFailedWork() {
+        return !withFailedWork.isEmpty();
+    }
+
     boolean isEmpty() {
         return held.isEmpty();
     }

@@ -94,7 +94,7 @@ public final class BranchScope {
         this.timeout = timeLeft;
         this.rules = rules;
         this.missedWork = new MissedWork(registry, rules);
-        this.holders = new KnownHolders(registry, rules.prepareMode());
+        this.holders = new KnownHolders(registry, rules);
         this.tasks = new OpenTasks(registry, missedWork, this::nanosToDeadline);
         registry.setOpenListener(branch -> CapturedContext.onOpen(this, branch));
     }

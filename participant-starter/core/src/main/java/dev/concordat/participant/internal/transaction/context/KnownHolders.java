@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.Holders;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -23,10 +24,12 @@ public final class KnownHolders {
     private final List<String> reserved = new CopyOnWriteArrayList<>();
 
     private volatile Holders inherited;
+    private volatile @Nullable HolderList inheritedList;
 
-    KnownHolders(BranchRegistry registry, PrepareMode prepareMode) {
+    KnownHolders(BranchRegistry registry, TransactionRules rules) {
         this.registry = registry;
-        this.prepareMode = prepareMode;
+        this.prepareMode = rules.prepareMode();
+        this.inheritedList = rules.listsHolders() && registry.ownBranch().isEmpty() ? HolderList.EMPTY : null;
         // Unless the caller sends a count, each earlier branch of a conversation may hold a connection.
         this.inherited = prepareMode == PrepareMode.ON_REQUEST
                 ? new Holders(registry.priorBranchCount(), List.of())
@@ -38,6 +41,11 @@ public final class KnownHolders {
         if (callers != null) {
             inherited = callers;
         }
+    }
+
+    /** Records the instances that the caller has listed, if any. */
+    public void inheritList(@Nullable HolderList callers) {
+        inheritedList = callers;
     }
 
     /** Records that this transaction suspends another, whose connections stay held until this one ends. */
@@ -58,23 +66,12 @@ public final class KnownHolders {
         Holders callers = inherited;
         Set<String> participants = new LinkedHashSet<>(callers.participants());
         Set<String> unlisted = new LinkedHashSet<>(reserved);
-        for (BranchRequest branch : heldBranches()) {
+        for (BranchRequest branch : registry.heldBranches()) {
             participants.add(branch.participant());
             unlisted.remove(branch.instance());
         }
         int unnamed = callers.connections() - callers.participants().size();
         return new Holders(participants.size() + unnamed + unlisted.size(), List.copyOf(participants));
-    }
-
-    /** Returns the held branches that successful work has reported so far. */
-    private List<BranchRequest> heldBranches() {
-        List<BranchRequest> held = registry.branchesToAbort().stream()
-                .filter(branch -> branch.instance() != null)
-                .toList();
-        List<String> leftOut = held.isEmpty() ? List.of() : registry.leftOutIds();
-        return held.stream()
-                .filter(branch -> !leftOut.contains(branch.branch()))
-                .toList();
     }
 
     /** Returns what to send with a call; null if the callee assumes it anyway. */
@@ -83,5 +80,27 @@ public final class KnownHolders {
         boolean assumed =
                 holders.connections() == 0 && (prepareMode != PrepareMode.ON_REQUEST || call.equals(FIRST_CALL));
         return assumed ? null : holders;
+    }
+
+    /**
+     * Returns the instances that hold the transaction for this scope and for the work before it; null if some may be unknown.
+     *
+     * @param blocking whether the scope's only thread waits for the call that is about to be sent
+     */
+    public @Nullable HolderList list(boolean blocking) {
+        HolderList callers = inheritedList;
+        if (callers == null || registry.calls().mayHaveUnknownHolders()) {
+            return null;
+        }
+        Set<String> all = new LinkedHashSet<>(callers.holders());
+        registry.heldBranches()
+                .forEach(branch -> all.add(HolderList.entry(branch.participant(), String.valueOf(branch.instance()))));
+        reserved.forEach(
+                instance -> all.add(HolderList.entry(registry.participant().value(), instance)));
+        return all.size() > HolderList.MAX_SIZE
+                ? null
+                : new HolderList(
+                        List.copyOf(all),
+                        callers.serial() && blocking && registry.calls().hasNoConcurrentCalls());
     }
 }

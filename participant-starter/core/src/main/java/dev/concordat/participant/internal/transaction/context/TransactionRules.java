@@ -16,6 +16,11 @@ public record TransactionRules(boolean singleTransaction, PrepareMode prepareMod
         return singleTransaction && prepareMode == PrepareMode.ON_REQUEST;
     }
 
+    /** Whether calls list the instances that hold the transaction. A saga could not, because it resumes without them. */
+    public boolean listsHolders() {
+        return joinsEveryStatement();
+    }
+
     /** Whether work is refused, instead of logged, if it asks for a stronger isolation level than the held one. */
     public boolean refusesStrongerIsolation() {
         return singleTransaction;

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
+import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
@@ -30,11 +32,22 @@ public interface HolderLocator {
     Optional<Holder> findRemoteHolder(TransactionId transaction);
 
     /** Returns the instance that must handle this call, or empty if this one may. */
-    default Optional<Holder> findOtherHolder(TransactionHeader header) {
+    default Optional<Holder> findOtherHolder(TransactionHeader header, CallParameters parameters) {
         boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST || mayHold();
-        return !mayBeHeld || isHeldLocally(header.transaction())
+        HolderList list = parameters.holderList();
+        return !mayBeHeld || (list != null && isOnlyCandidate(list)) || isHeldLocally(header.transaction())
                 ? Optional.empty()
                 : findRemoteHolder(header.transaction());
+    }
+
+    /** Returns whether the caller's list shows that no other instance holds the transaction. */
+    default boolean isOnlyCandidate(HolderList list) {
+        return false;
+    }
+
+    /** Returns the holder if the caller's list names exactly one, and that is another instance. It may have stopped since. */
+    default Optional<Holder> findListedHolder(HolderList list) {
+        return Optional.empty();
     }
 
     /** Returns whether this instance has held the transaction, and remembers why it ended. */

@@ -119,13 +119,11 @@ public final class IncomingCalls {
                 cluster);
         scope.setPolicy(policy, false);
         scope.holders().inherit(parameters.holders());
+        scope.holders().inheritList(parameters.holderList());
         features.inOrder().forEach(feature -> feature.receive(header, scope));
-        String refusal = hasLostHolder(header, parameters)
-                ? "the instance that held the local transaction of its earlier calls has stopped or rolled it back"
-                : refusals.apply(scope);
+        String refusal = hasLostHolder(header, parameters) ? Problem.HOLDER_LOST : refusals.apply(scope);
         if (refusal != null) {
-            throw new CallRejectedException(new Problem(
-                    Problem.UNAVAILABLE, "overloaded", "Not accepting branches", refusal + "; nothing was done"));
+            throw new CallRejectedException(Problem.notAccepting(refusal));
         }
         knownHeaders.recordReceived(header);
         earlier.onOpen(header, scope, holderLocator.mayHold());

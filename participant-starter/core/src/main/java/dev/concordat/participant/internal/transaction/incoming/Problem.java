@@ -29,6 +29,15 @@ public record Problem(int status, String slug, String title, String detail) {
                     + " so it cannot participate in a global transaction; nothing was"
                     + " done. Set spring.application.name and use PostgreSQL, MySQL or MariaDB.");
 
+    /** Why a call is not accepted if no instance holds the work of earlier ones. */
+    public static final String HOLDER_LOST =
+            "the instance that held the local transaction of its earlier calls has stopped or rolled it back";
+
+    /** Returns the problem of a call that may succeed in a new transaction. */
+    public static Problem notAccepting(String reason) {
+        return new Problem(UNAVAILABLE, "overloaded", "Not accepting branches", reason + "; nothing was done");
+    }
+
     /** Returns the problem of a read-only call that tried to write. */
     public static Problem rejectedWrite(String cause) {
         return new Problem(

@@ -32,6 +32,7 @@ public final class EnlistedCall implements OutgoingCall {
     private final BranchScope scope;
     private final BranchId branch;
     private final URI address;
+    private volatile boolean blocking;
     private boolean ended;
 
     /** The branch list of a successful response that has work. */
@@ -55,6 +56,11 @@ public final class EnlistedCall implements OutgoingCall {
     }
 
     @Override
+    public void markBlocking() {
+        blocking = true;
+    }
+
+    @Override
     public String header() {
         return parameters().format(value());
     }
@@ -66,7 +72,9 @@ public final class EnlistedCall implements OutgoingCall {
 
     private CallParameters parameters() {
         return new CallParameters(
-                scope.rules().singleTransaction(), scope.holders().forCall(branch));
+                scope.rules().singleTransaction(),
+                scope.holders().forCall(branch),
+                scope.holders().list(blocking && !scope.tasks().wasAnySubmitted()));
     }
 
     private TransactionHeader value() {

@@ -49,6 +49,9 @@ public sealed interface OutgoingCall extends CallAttempt
         return isEnlisted() ? TransactionHeader.NAME : ReadOnlyHeader.NAME;
     }
 
+    /** Records, before the header is read, that the current thread does nothing else until the response arrives. */
+    default void markBlocking() {}
+
     /** Returns the header value for a client that may follow redirects automatically. */
     String header();
 
