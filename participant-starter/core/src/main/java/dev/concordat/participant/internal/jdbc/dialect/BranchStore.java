@@ -74,7 +74,7 @@ public interface BranchStore {
         var unusedRollback = rollBack(gid.owner(), gid.format(), null);
     }
 
-    /** Returns the marks of the instances that hold a branch of this transaction open; see {@link ConversationSql#mark}. */
+    /** Returns the marks of the instances that hold a branch of this transaction open; see {@link OpenBranch#beginHeld}. */
     List<String> holders(Gid.Owner owner, TransactionId transaction);
 
     /** Whether the SQL mentions a function or view of this database that sends notifications. */
