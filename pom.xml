@@ -765,7 +765,7 @@
         <skip.unit.tests>true</skip.unit.tests>
         <spotless.check.skip>true</spotless.check.skip>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
+        <it.test>CrashMatrixIT,CommitBatchCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
         <it.excluded></it.excluded>
       </properties>
     </profile>

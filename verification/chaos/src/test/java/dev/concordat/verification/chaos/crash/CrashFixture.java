@@ -71,12 +71,7 @@ final class CrashFixture implements AutoCloseable {
         this.history = new History(plan.logs().resolve("history.jsonl"));
         this.coordinators = coordinators(history);
         this.verifier = new RecoveryVerifier(stack, coordinators, history);
-        this.retryingInitiator = new RetryingInitiator(
-                coordinators,
-                stack.bankA().url(),
-                stack.bankB().url(),
-                stack.transfer().url(),
-                verifier::expectNoRecord);
+        this.retryingInitiator = clientOf(stack.transfer());
         try {
             stack.startCoordinators();
             stack.startServices();
@@ -91,6 +86,7 @@ final class CrashFixture implements AutoCloseable {
                 directory,
                 Stream.of(
                                 Arrays.stream(CrashPoint.values()).map(CrashPoint::rule),
+                                Arrays.stream(BatchPoint.values()).map(BatchPoint::rule),
                                 Stream.of(CoordinatorScenarios.RULE),
                                 setup.rules().stream())
                         .flatMap(rules -> rules)
@@ -147,6 +143,12 @@ final class CrashFixture implements AutoCloseable {
 
     RetryingInitiator client() {
         return retryingInitiator;
+    }
+
+    /** Creates a client that calls this instance of the transfer service. */
+    RetryingInitiator clientOf(JavaProcess transfer) {
+        return new RetryingInitiator(
+                coordinators, stack.bankA().url(), stack.bankB().url(), transfer.url(), verifier::expectNoRecord);
     }
 
     CoordinatorClient coordinators() {

@@ -42,6 +42,12 @@ class CrashPointLocationsTest {
         assertThat(missing(point.rule())).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void batchPointMethodExists(BatchPoint point) {
+        assertThat(missing(point.rule())).isEmpty();
+    }
+
     /** Otherwise the agent skips the rule, and its point is never reached. */
     @ParameterizedTest
     @EnumSource

@@ -58,6 +58,15 @@ final class CrashTrigger {
         return Files.exists(directory.resolve(CrashPointHelper.REACHED));
     }
 
+    /** Returns the string form of the value with which the last point was reached. */
+    String seen() {
+        try {
+            return Files.readString(directory.resolve(CrashPointHelper.SEEN));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Releases the thread that is held at the point. */
     void release() {
         try {

@@ -179,7 +179,8 @@ final class RetryingInitiator {
         }
     }
 
-    private Outcome transfer(int account) {
+    /** Calls the transfer service, and repeats the request under its key until the outcome is known. */
+    Outcome transfer(int account) {
         String body = "{\"from\":\"bank-a/%d\",\"to\":\"bank-b/%d\",\"amount\":\"1.00\"}".formatted(account, account);
         String key = newId();
         long deadline = System.nanoTime() + TIMEOUT_NANOS;

@@ -20,6 +20,10 @@
  * <p>{@code SoleWriterCrashIT}, also part of {@code -Pcrash}, kills and throws at the points of a transaction that
  * writes only at its initiator: a one-phase commit, the commit request, and delayed orders.
  *
+ * <p>{@code CommitBatchCrashIT}, also part of {@code -Pcrash}, kills and throws while the commits of concurrent
+ * conversations share a request: at the leader after a shared prepare order and after the decisions, and at a service
+ * before and after it executes that order. {@code -Plong} runs one of these cases.
+ *
  * <p>{@code HistoryIT} and the chaos runs record concurrent client histories. {@code Linearization} (the Wing and Gong
  * search) checks each transaction against a write-once register. That model excludes forgotten transactions and
  * transactions without prepared branches.

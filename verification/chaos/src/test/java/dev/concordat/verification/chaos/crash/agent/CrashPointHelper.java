@@ -8,7 +8,10 @@ import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The agent helper that is called inside a process whenever a thread reaches a crash point. A control file names one
@@ -24,6 +27,9 @@ public class CrashPointHelper {
     /** The control file's name after a thread has claimed it. */
     public static final String REACHED = "reached";
 
+    /** The file with the string form of the value that the claiming thread has passed. */
+    public static final String SEEN = "seen";
+
     /** The file that releases a held thread. */
     public static final String RELEASED = "released";
 
@@ -34,6 +40,8 @@ public class CrashPointHelper {
     private static final int KILLED = 137;
 
     private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final Pattern TRANSACTION = Pattern.compile("transaction=([0-9A-Z]{26})");
 
     private final Path directory = Path.of(System.getProperty(DIRECTORY));
 
@@ -67,10 +75,22 @@ public class CrashPointHelper {
                 return false;
             }
             Files.move(armed, directory.resolve(REACHED), StandardCopyOption.ATOMIC_MOVE);
+            Files.writeString(directory.resolve(SEEN), String.valueOf(seen));
             return execute(Action.valueOf(order[1]), seen);
         } catch (IOException takenByAnother) {
             return false;
         }
+    }
+
+    /** Whether a point is armed and the value names several transactions. */
+    public boolean isBatch(Object seen) {
+        return Files.exists(directory.resolve(ARMED))
+                && transactionsIn(String.valueOf(seen)).size() > 1;
+    }
+
+    /** Returns the transaction ids in the string form of an order or a response. */
+    public static Set<String> transactionsIn(String text) {
+        return TRANSACTION.matcher(text).results().map(found -> found.group(1)).collect(Collectors.toSet());
     }
 
     private boolean execute(Action action, Object seen) {
