@@ -37,11 +37,35 @@
     <!-- Services run on 25; protocol and the starter override this with 17, the baseline of Spring Boot 4. -->
     <java.version>25</java.version>
     <jdk.range>[25,)</jdk.range>
-    <!-- Modules that no application depends on set this to true; they get no sources jar either. -->
+    <!-- Modules that no application depends on set this to true, and sources-jar.phase to none. -->
     <maven.install.skip>false</maven.install.skip>
-    <maven.source.skip>${maven.install.skip}</maven.source.skip>
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
+
+    <!-- Maven prints two lines even for a step that is skipped, but ignores a step whose phase does not exist. So the
+         phases are properties, and the profiles "without-..." unbind the steps that a module has no files for. -->
+    <toolchain.phase>${phase.prefix}validate</toolchain.phase>
+    <format.phase>none</format.phase>
+    <resources.phase>${phase.prefix}process-resources</resources.phase>
+    <compile.phase>${phase.prefix}compile</compile.phase>
+    <test-resources.phase>${test-phase.prefix}process-test-resources</test-resources.phase>
+    <test-compile.phase>${test-phase.prefix}test-compile</test-compile.phase>
+    <unit-test.phase>${test-phase.prefix}test</unit-test.phase>
+    <jar.phase>${phase.prefix}package</jar.phase>
+    <sources-jar.phase>package</sources-jar.phase>
+    <!-- A module that the regular build leaves out sets phase.prefix to long.prefix, which unbinds all its steps, or
+         test-phase.prefix to unbind only its tests. Such a module stays in the reactor, so that -pl can select it, and
+         the profiles that need it empty long.prefix. -->
+    <phase.prefix></phase.prefix>
+    <test-phase.prefix>${phase.prefix}</test-phase.prefix>
+    <long.prefix>never-</long.prefix>
+
+    <!-- Test output goes to files in target/*-reports, and the console gets the totals and failures of each module. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- If false, the console also gets the result of each test class. -->
+    <tests.totals-only>true</tests.totals-only>
+    <!-- The JVM's warnings about Mockito's agent and the libraries' use of Unsafe would bypass those files. -->
+    <test.jvm>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:-PrintWarnings</test.jvm>
 
     <!-- The failure modes that CrashMatrixIT runs; empty for the default set of every build. -->
     <crash.ways></crash.ways>
@@ -56,8 +80,9 @@
          state. Maven's own JVM scans the classes to distribute them, so this works only for modules compiled for Java
          17. -->
     <it.forks>1</it.forks>
-    <!-- The JUnit tags that this build leaves out; see the profiles of the same names. -->
-    <tags.excluded>long,exhaustive</tags.excluded>
+    <!-- The JUnit tags that this build leaves out; see the profiles of the same names. A method tagged smoke runs
+         although its class is tagged long. -->
+    <tags.excluded>long &amp; !smoke,exhaustive</tags.excluded>
     <it.excluded>${tags.excluded}</it.excluded>
     <unit.excluded>${tags.excluded}</unit.excluded>
     <it.groups></it.groups>
@@ -115,8 +140,8 @@
     <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone>
     <!-- A compiler argument without effect. Error Prone takes seconds per module even with all checks disabled. -->
     <unchecked>-XDunchecked</unchecked>
-    <main.checks>${error-prone}</main.checks>
-    <!-- Checking test code takes three times as long as compiling it, so only the profile lint does. -->
+    <!-- Checking code takes three times as long as compiling it, so only the profiles quick and lint do. -->
+    <main.checks>${unchecked}</main.checks>
     <test.checks>${unchecked}</test.checks>
 
     <spring-boot.run.skip>true</spring-boot.run.skip>
@@ -336,6 +361,30 @@
       <plugins>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>default-resources</id>
+              <phase>${resources.phase}</phase>
+            </execution>
+            <execution>
+              <id>default-testResources</id>
+              <phase>${test-resources.phase}</phase>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <phase>${jar.phase}</phase>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <configuration>
             <fork>true</fork>
@@ -387,6 +436,7 @@
           <executions>
             <execution>
               <id>default-compile</id>
+              <phase>${compile.phase}</phase>
               <configuration>
                 <compilerArgs combine.children="append">
                   <arg>${main.checks}</arg>
@@ -395,6 +445,7 @@
             </execution>
             <execution>
               <id>default-testCompile</id>
+              <phase>${test-compile.phase}</phase>
               <configuration>
                 <compilerArgs combine.children="append">
                   <arg>${test.checks}</arg>
@@ -407,7 +458,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <configuration>
-            <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${unit.jvm}</argLine>
+            <argLine>${test.jvm} ${unit.jvm}</argLine>
             <forkCount>${unit.forks}</forkCount>
             <excludedGroups>${unit.excluded}</excludedGroups>
             <systemPropertyVariables>
@@ -416,13 +467,30 @@
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <skipTests>${skip.unit.tests}</skipTests>
+            <!-- Loads FailureReporter. -->
+            <properties>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled=true
+                junit.jupiter.extensions.autodetection.include=dev.concordat.*
+                concordat.test.reports=target/surefire-reports
+              </configurationParameters>
+            </properties>
+            <statelessTestsetInfoReporter>
+              <disable>${tests.totals-only}</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <phase>${unit-test.phase}</phase>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <configuration>
-            <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${it.jvm}</argLine>
+            <argLine>${test.jvm} ${it.jvm}</argLine>
             <forkCount>${it.forks}</forkCount>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
@@ -433,7 +501,23 @@
               <history.transactions>${history.transactions}</history.transactions>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled=true
+                junit.jupiter.extensions.autodetection.include=dev.concordat.*
+                concordat.test.reports=target/failsafe-reports
+              </configurationParameters>
+            </properties>
+            <statelessTestsetInfoReporter>
+              <disable>${tests.totals-only}</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
+          <executions>
+            <execution>
+              <id>default</id>
+              <phase>${test-phase.prefix}integration-test</phase>
+            </execution>
+          </executions>
         </plugin>
         <!-- PIT does not support toolchains: mutation.jvm runs the tests, and must be Java 25 for the coordinator. -->
         <plugin>
@@ -509,6 +593,7 @@
         <version>${toolchains-plugin.version}</version>
         <executions>
           <execution>
+            <phase>${toolchain.phase}</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -547,6 +632,7 @@
         <artifactId>maven-source-plugin</artifactId>
         <executions>
           <execution>
+            <phase>${sources-jar.phase}</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -570,7 +656,7 @@
         <executions>
           <execution>
             <id>format-check</id>
-            <phase>process-sources</phase>
+            <phase>${format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -581,14 +667,50 @@
   </build>
 
   <profiles>
-    <!-- mvn -q -Pdemo: builds without tests, static checks and sources jars, then runs the demo in sample-bank/demo. -->
+    <profile>
+      <id>without-sources</id>
+      <activation><file><missing>${basedir}/src</missing></file></activation>
+      <properties>
+        <toolchain.phase>none</toolchain.phase>
+        <sources-jar.phase>none</sources-jar.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>without-main</id>
+      <activation><file><missing>${basedir}/src/main</missing></file></activation>
+      <properties>
+        <compile.phase>none</compile.phase>
+        <jar.phase>none</jar.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>without-resources</id>
+      <activation><file><missing>${basedir}/src/main/resources</missing></file></activation>
+      <properties>
+        <resources.phase>none</resources.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>without-tests</id>
+      <activation><file><missing>${basedir}/src/test</missing></file></activation>
+      <properties>
+        <test-compile.phase>none</test-compile.phase>
+        <unit-test.phase>none</unit-test.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>without-test-resources</id>
+      <activation><file><missing>${basedir}/src/test/resources</missing></file></activation>
+      <properties>
+        <test-resources.phase>none</test-resources.phase>
+      </properties>
+    </profile>
+    <!-- mvn -q -Pdemo: builds without tests, lint and sources jars, then runs the demo in sample-bank/demo. -->
     <profile>
       <id>demo</id>
       <properties>
         <progress.phase>initialize</progress.phase>
-        <main.checks>${unchecked}</main.checks>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
         <javac.lint>none</javac.lint>
         <javac.doclint>none</javac.doclint>
         <maven.source.skip>true</maven.source.skip>
@@ -614,23 +736,33 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- mvn -q -Dmaven.test.skip install: builds only the artifacts, without the static checks. -->
+    <!-- mvn -q -Dmaven.test.skip install: builds only the artifacts. -->
     <profile>
       <id>artifacts</id>
       <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
       <properties>
         <progress.phase>initialize</progress.phase>
-        <main.checks>${unchecked}</main.checks>
-        <spotless.check.skip>true</spotless.check.skip>
+        <long.prefix></long.prefix>
       </properties>
     </profile>
-    <!-- mvn -Pquick test: only the in-memory tests, with few seeds; no processes, elections, model checker or
-         samples. -->
+    <!-- mvn -DskipTests package: compiles every module and its tests. -->
+    <profile>
+      <id>compile-all</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties>
+        <long.prefix></long.prefix>
+      </properties>
+    </profile>
+    <!-- mvn -Pquick test: the format check, Error Prone and NullAway on main code, and the in-memory tests with few seeds;
+         no processes, elections, model checker or samples. -->
     <profile>
       <id>quick</id>
       <properties>
         <progress.phase>initialize</progress.phase>
         <skipITs>true</skipITs>
+        <long.prefix></long.prefix>
+        <format.phase>process-sources</format.phase>
+        <main.checks>${error-prone}</main.checks>
       </properties>
       <build>
         <plugins>
@@ -660,16 +792,19 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Plint verify: runs Error Prone and NullAway on tests too, as CI does. -->
+    <!-- mvn -Plint verify: runs the format check, Error Prone and NullAway on all code, as CI does. -->
     <profile>
       <id>lint</id>
       <properties>
         <test.checks>${error-prone}</test.checks>
+        <format.phase>process-sources</format.phase>
+        <main.checks>${error-prone}</main.checks>
+        <long.prefix></long.prefix>
       </properties>
     </profile>
 
     <!-- mvn -Plong verify: what CI runs. Adds the tests that wait for elections or that kill, upgrade and restore
-         processes, and uses more seeds. -->
+         processes, the variants of behaviour that the regular build covers, and more seeds. -->
     <profile>
       <id>long</id>
       <properties>
@@ -677,6 +812,8 @@
         <tags.excluded>exhaustive</tags.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
     <!-- mvn -Pexhaustive verify: also the tests that are too slow for CI, which covers their rules with others. -->
@@ -687,6 +824,8 @@
         <tags.excluded></tags.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
     <!-- A test that is named with -Dit.test or -Dtest runs even if its tag is normally excluded. -->
@@ -695,6 +834,8 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <it.excluded></it.excluded>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
     <profile>
@@ -704,6 +845,8 @@
         <unit.excluded></unit.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
     <!-- mvn -Prandomized -pl coordinator,docs/spec -am test: only the simulation, the full model and the fuzzing, for any
@@ -717,7 +860,6 @@
         <!-- Runs that take hours benefit from the C2 compiler. -->
         <unit.jvm>-XX:+UseSerialGC</unit.jvm>
         <test>SimulationTest,SimulationMutantTest,ModelTest,DecoderFuzzTest,EndpointFuzzTest,HeaderFuzzTest,WebFuzzTest,ColdStartSoakTest</test>
-        <spotless.check.skip>true</spotless.check.skip>
         <simulation.seeds>1000000</simulation.seeds>
         <simulation.threads>2</simulation.threads>
         <fuzz.inputs>1000000</fuzz.inputs>
@@ -726,6 +868,9 @@
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
       <build>
         <plugins>
@@ -751,7 +896,6 @@
       <properties>
         <unit.excluded></unit.excluded>
         <skip.unit.tests>true</skip.unit.tests>
-        <spotless.check.skip>true</spotless.check.skip>
         <mutation.threshold>0</mutation.threshold>
         <mutation.threads>1</mutation.threads>
         <mutation.jvm>${java.home}/bin/java</mutation.jvm>
@@ -763,10 +907,12 @@
       <id>crash</id>
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
-        <spotless.check.skip>true</spotless.check.skip>
         <crash.ways>all</crash.ways>
         <it.test>CrashMatrixIT,CommitBatchCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
         <it.excluded></it.excluded>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <!-- mvn -Psoak -pl verification/soak -am verify: builds without other tests, then runs the soak test. -->
@@ -774,8 +920,10 @@
       <id>soak</id>
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
-        <spotless.check.skip>true</spotless.check.skip>
         <it.test>SoakIT</it.test>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <!-- mvn -Pmysql -Dtest.mysql=DIR verify: the tests of the MySQL dialect against an installed server; see .ci/release. -->
@@ -783,9 +931,9 @@
       <id>mysql</id>
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
-        <spotless.check.skip>true</spotless.check.skip>
         <it.test>Xa*IT,MySql*IT</it.test>
         <it.excluded></it.excluded>
+        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
     <!-- mvn -q -Pbenchmark verify: builds without tests, then runs the benchmarks that -Dit.test names. -->
@@ -793,9 +941,10 @@
       <id>benchmark</id>
       <properties>
         <progress.phase>initialize</progress.phase>
-        <main.checks>${unchecked}</main.checks>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+        <long.prefix></long.prefix>
+        <tests.totals-only>false</tests.totals-only>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <!-- mvn -q -Pchaos verify: builds without tests, then starts a chaos run of verification/chaos. Needs root. -->
@@ -804,7 +953,7 @@
       <properties>
         <progress.phase>initialize</progress.phase>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+        <long.prefix></long.prefix>
       </properties>
     </profile>
   </profiles>

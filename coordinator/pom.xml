@@ -13,6 +13,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <sources-jar.phase>none</sources-jar.phase>
     <protobuf.incremental>false</protobuf.incremental>
   </properties>
 

@@ -11,7 +11,10 @@
   <packaging>pom</packaging>
   <name>Concordat :: sample-bank</name>
   <properties>
+    <!-- The tests are not in the regular build. -->
+    <test-phase.prefix>${long.prefix}</test-phase.prefix>
     <maven.install.skip>true</maven.install.skip>
+    <sources-jar.phase>none</sources-jar.phase>
   </properties>
 
   <dependencyManagement>

@@ -16,6 +16,7 @@
   <description>Makes a Spring Boot 3.5 application a participant and an initiator of global transactions</description>
   <properties>
     <java.version>17</java.version>
+    <format.phase>none</format.phase>
     <!-- The tests are in verification/boot-3.5; -Dtest= must not fail here. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
@@ -101,7 +102,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>process-sources</phase>
+            <phase>${format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -129,7 +130,18 @@
         <maven.main.skip>true</maven.main.skip>
         <maven.test.skip>true</maven.test.skip>
         <maven.source.skip>true</maven.source.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <format.phase>process-sources</format.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>quick</id>
+      <properties>
+        <format.phase>process-sources</format.phase>
       </properties>
     </profile>
   </profiles>

@@ -208,7 +208,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- The JVM reads the name of the hosts file once, so it has to be on the command line. -->
-          <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
+          <argLine>${test.jvm} ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>

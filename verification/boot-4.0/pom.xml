@@ -16,6 +16,9 @@
   <description>Checks the starter against Spring Boot 4.0, and resolves the class path of the bookshop on it</description>
   <properties>
     <java.version>17</java.version>
+    <format.phase>none</format.phase>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <tests.totals-only>true</tests.totals-only>
     <maven.install.skip>true</maven.install.skip>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
@@ -220,7 +223,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>process-sources</phase>
+            <phase>${format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -231,8 +234,18 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings</argLine>
           <skipTests>${skip.unit.tests}</skipTests>
+          <properties>
+            <configurationParameters>
+              junit.jupiter.extensions.autodetection.enabled=true
+              junit.jupiter.extensions.autodetection.include=dev.concordat.*
+              concordat.test.reports=target/surefire-reports
+            </configurationParameters>
+          </properties>
+          <statelessTestsetInfoReporter>
+            <disable>${tests.totals-only}</disable>
+          </statelessTestsetInfoReporter>
         </configuration>
       </plugin>
       <!-- For BootLinesIT of the bookshop. -->
@@ -255,4 +268,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- As in the root pom, which is not the parent of this module. -->
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <format.phase>process-sources</format.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

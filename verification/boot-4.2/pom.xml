@@ -16,10 +16,13 @@
   <description>Checks the starter against Spring Boot 4.2, and resolves the class path of the bookshop on it</description>
   <properties>
     <java.version>17</java.version>
+    <format.phase>none</format.phase>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <tests.totals-only>true</tests.totals-only>
     <maven.install.skip>true</maven.install.skip>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
-    <unit.excluded>long</unit.excluded>
+    <unit.excluded>long &amp; !smoke</unit.excluded>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
   <dependencyManagement>
@@ -223,7 +226,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>process-sources</phase>
+            <phase>${format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -234,9 +237,19 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings</argLine>
           <excludedGroups>${unit.excluded}</excludedGroups>
           <skipTests>${skip.unit.tests}</skipTests>
+          <properties>
+            <configurationParameters>
+              junit.jupiter.extensions.autodetection.enabled=true
+              junit.jupiter.extensions.autodetection.include=dev.concordat.*
+              concordat.test.reports=target/surefire-reports
+            </configurationParameters>
+          </properties>
+          <statelessTestsetInfoReporter>
+            <disable>${tests.totals-only}</disable>
+          </statelessTestsetInfoReporter>
         </configuration>
       </plugin>
       <!-- For BootLinesIT of the bookshop. -->
@@ -273,6 +286,15 @@
       <id>named-unit</id>
       <activation><property><name>test</name></property></activation>
       <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <format.phase>process-sources</format.phase>
+        <tests.totals-only>false</tests.totals-only>
+        <tests.totals-only>false</tests.totals-only>
+        <tests.totals-only>false</tests.totals-only>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -11,6 +11,11 @@
   <name>Concordat :: verification :: pools</name>
   <description>Tests the starter on every supported connection pool and JDBC proxy</description>
 
+  <properties>
+    <!-- Not in the regular build. -->
+    <phase.prefix>${long.prefix}</phase.prefix>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>

@@ -11,6 +11,11 @@
   <name>Concordat :: verification :: soak</name>
   <description>Runs all features for a long time, and fails if resource usage keeps growing</description>
 
+  <properties>
+    <!-- Not in the regular build. -->
+    <phase.prefix>${long.prefix}</phase.prefix>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>

@@ -12,6 +12,8 @@
   <description>Runs database servers and Java services for tests and the demo, as processes that end with their parent</description>
 
   <properties>
+    <!-- The tests are not in the regular build. -->
+    <test-phase.prefix>${long.prefix}</test-phase.prefix>
     <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to
          distribute them among forks. -->
     <java.version>17</java.version>
@@ -50,6 +52,12 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- For FailureReporter. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
