@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.postgresql.PGConnection;
@@ -66,6 +67,7 @@ import org.springframework.web.server.ResponseStatusException;
 
 /** Tests edge cases of a local transaction that a conversation holds open. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class ConversationEdgeCasesIT {
 
     private static final Pattern BRANCH = Pattern.compile("\"branch\":\"([^\"]*)\"");

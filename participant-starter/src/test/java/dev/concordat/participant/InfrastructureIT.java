@@ -25,6 +25,7 @@ import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests libraries that run their own local transactions in the application's database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class InfrastructureIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

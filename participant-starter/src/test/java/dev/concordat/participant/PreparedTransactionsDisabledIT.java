@@ -11,9 +11,11 @@ import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests PostgreSQL with its default settings, which allow no prepared transactions. */
+@Tag("long")
 class PreparedTransactionsDisabledIT {
 
     @Test

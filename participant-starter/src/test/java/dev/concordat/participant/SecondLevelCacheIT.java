@@ -27,6 +27,7 @@ import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.jpa.EntityManagerFactoryBuilder;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -37,6 +38,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Tests that Hibernate's second-level cache holds no data of a branch before its outcome, and no stale data afterwards.
  */
+@Tag("long")
 class SecondLevelCacheIT {
 
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(20);

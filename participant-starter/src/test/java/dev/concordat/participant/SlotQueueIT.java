@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a service with no free slot and more waiting callers than web server threads. The only requests that can free
  * slots arrive at the same web server, and must still get a thread.
  */
+@Tag("long")
 class SlotQueueIT {
 
     private static final int THREADS = 8;

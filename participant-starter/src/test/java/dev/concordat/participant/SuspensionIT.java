@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
@@ -34,6 +35,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * transaction state distinguishes them.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class SuspensionIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

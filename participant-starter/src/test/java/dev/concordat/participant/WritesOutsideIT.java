@@ -9,6 +9,7 @@ import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests a participant's writes outside any global transaction, which are either logged or rejected by the server. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class WritesOutsideIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

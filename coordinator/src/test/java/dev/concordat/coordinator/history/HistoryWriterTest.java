@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that every finished transaction is written once, despite leader changes, failures and late writers. */
+@Tag("long")
 class HistoryWriterTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -15,11 +15,13 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deadlock detection over HTTP, on a cluster of three whose nodes receive the reports in turn. */
 @SequentialApplicationTests
+@Tag("long")
 class DeadlockApiTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

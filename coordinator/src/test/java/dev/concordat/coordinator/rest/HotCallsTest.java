@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the most frequent requests bypass Spring MVC and get the same responses as through it. */
 @SequentialApplicationTests
+@Tag("long")
 class HotCallsTest {
 
     private static final String COMMIT = "/v1/transactions/{id}/commit";

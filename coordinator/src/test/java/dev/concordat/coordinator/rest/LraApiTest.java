@@ -81,6 +81,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("smoke")
     void closeCompletesEachParticipantOnceAndThenNotifiesListeners() {
         String lra = start("");
         String links = service.links("a", "compensate", "complete", "after");

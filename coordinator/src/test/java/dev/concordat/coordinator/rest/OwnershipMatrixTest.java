@@ -20,6 +20,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Walks every route with every role against own, foreign and ownerless transactions (S25). */
 @SequentialApplicationTests
+@Tag("long")
 class OwnershipMatrixTest {
 
     private static final List<String> OUTSIDERS = List.of("client", "participant", "both");

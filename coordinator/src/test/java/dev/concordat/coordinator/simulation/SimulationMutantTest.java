@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dsimulation.search=true} and the randomized profile search for all mutations.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class SimulationMutantTest {
 
     private static final int MAX_SEEDS = 100_000;

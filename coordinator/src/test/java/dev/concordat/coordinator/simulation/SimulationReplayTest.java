@@ -2,11 +2,13 @@ package dev.concordat.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a seed produces the same run in every process. Otherwise a violation could not be replayed. */
+@Tag("long")
 class SimulationReplayTest {
 
     private static final int SEEDS = 50;

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the grants in crowded random queues with those of {@link ReferenceBlockers}, the rule of level 6. */
+@Tag("long")
 class LockOrderTest {
 
     private static final int SEEDS = Integer.getInteger("locks.seeds", 100);

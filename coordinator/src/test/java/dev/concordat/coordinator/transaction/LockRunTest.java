@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@link LockRun}. {@code -Dconcordat.seed=N} replays one seed, and {@code -Dconcordat.seeds=N} runs that many. */
+@Tag("long")
 class LockRunTest {
 
     private static final int SEEDS = 1_000;

@@ -15,11 +15,13 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /** Tests the health of a running service whose coordinator does not support polling and whose callbacks fail. */
+@Tag("long")
 class CallbackHealthIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

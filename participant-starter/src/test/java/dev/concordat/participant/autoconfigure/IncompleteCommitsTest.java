@@ -11,6 +11,7 @@ import dev.concordat.protocol.Vote;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -20,6 +21,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests that a method that returns before all participants have committed is logged and counted. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class IncompleteCommitsTest {
 
     private static final String METRIC = "concordat.commits.incomplete";

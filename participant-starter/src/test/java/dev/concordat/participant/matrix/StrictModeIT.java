@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -38,6 +39,7 @@ import reactor.core.scheduler.Schedulers;
 /** Tests what {@code concordat.strict=true} rejects, and what works as without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
+@Tag("long")
 class StrictModeIT {
 
     private RunningMatrix matrix;
@@ -108,6 +110,7 @@ class StrictModeIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("smoke")
     void allowsReadsBothRemediesAndOwnTransactions(Runner runner) {
         JdbcTemplate jdbc = matrix.bean(JdbcTemplate.class);
 
@@ -132,6 +135,7 @@ class StrictModeIT {
     }
 
     @Test
+    @Tag("smoke")
     void rejectsAFutureOnItsOwnThread() {
         Executor threadPerTask = task -> new Thread(task).start();
 

@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an initiator in a JVM that has only Spring MVC, RestClient, an unused JDBC driver, the starter and their dependencies. */
+@Tag("long")
 class NoDatabaseIT {
 
     private static final Pattern JARS =

@@ -17,8 +17,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ClusterClientTest {
 
     private static final TransactionId ID = new TransactionId("01M7Z66XP0TCR9DVA21MSKNSQF");

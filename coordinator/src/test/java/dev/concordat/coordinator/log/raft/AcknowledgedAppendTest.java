@@ -21,10 +21,12 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a follower acknowledges only entries that it has stored, because the leader relies on that. */
+@Tag("long")
 class AcknowledgedAppendTest {
 
     private static final long TERM = 1;

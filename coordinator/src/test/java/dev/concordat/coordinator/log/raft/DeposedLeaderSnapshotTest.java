@@ -15,11 +15,13 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a late snapshot from a leader of an earlier term does not bring back that leader's members. */
 @SequentialClusterTests
+@Tag("long")
 class DeposedLeaderSnapshotTest {
 
     private static final RaftPeer REMOVED =

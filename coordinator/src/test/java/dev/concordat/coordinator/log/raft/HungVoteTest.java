@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests L8 for a disk that hangs while Ratis writes a vote, when no entry is pending. */
 @SequentialClusterTests
+@Tag("long")
 class HungVoteTest {
 
     @Test

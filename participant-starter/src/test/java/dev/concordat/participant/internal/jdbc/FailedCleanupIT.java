@@ -13,11 +13,13 @@ import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a live connection is discarded if the starter cannot restore its state. */
+@Tag("long")
 class FailedCleanupIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

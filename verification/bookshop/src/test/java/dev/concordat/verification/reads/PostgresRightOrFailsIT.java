@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.springframework.http.ResponseEntity;
 import reactor.core.publisher.Mono;
 
 /** Tests PostgreSQL's catalog changes, and the results that are evaluated too late. */
+@Tag("long")
 class PostgresRightOrFailsIT extends RightOrFailsCases {
 
     private final LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);

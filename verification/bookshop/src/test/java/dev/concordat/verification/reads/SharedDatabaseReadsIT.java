@@ -21,6 +21,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that a cut covers the branches of a service that shares a database and has deregistered. */
+@Tag("long")
 class SharedDatabaseReadsIT {
 
     @Test

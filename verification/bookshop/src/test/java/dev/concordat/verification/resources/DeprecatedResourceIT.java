@@ -16,11 +16,13 @@ import dev.concordat.verification.support.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests applications that were written against the deprecated {@link BranchResource}. */
 @SuppressWarnings("deprecation")
+@Tag("long")
 class DeprecatedResourceIT {
 
     private static final Database DATABASE = SharedServers.shared().createDatabase("deprecated");

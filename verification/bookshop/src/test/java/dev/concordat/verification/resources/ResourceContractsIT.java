@@ -16,9 +16,11 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs the SPI's contract against the starter's own resources on PostgreSQL, alternating between two instances. */
+@Tag("long")
 class ResourceContractsIT {
 
     private static final Database DATABASE = SharedServers.shared().createDatabase("contracts");

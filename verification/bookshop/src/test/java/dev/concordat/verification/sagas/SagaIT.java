@@ -126,6 +126,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("smoke")
     void commitConfirmsEveryStepAndCommitsThePreparedBranches() {
         agency.begin(trip, "a write, " + AWAY + "b write");
 
@@ -134,6 +135,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("smoke")
     void abortRollsBackAndThenCancelsLastFirst() {
         assertThatThrownBy(() -> agency.begin(trip, "a write, " + AWAY + "b write " + HOME + "c, d charge"))
                 .hasMessage("planned");

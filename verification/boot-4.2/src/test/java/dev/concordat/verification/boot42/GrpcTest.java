@@ -187,6 +187,7 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "async", "locked"})
+    @Tag("smoke")
     void aCallCommitsAndAbortsWithItsTransaction(String item) {
         concordat.abortNextCommit();
         assertThatThrownBy(() -> commit(() -> call(channel, item)))

@@ -27,12 +27,10 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the plain jar's class loader with the libraries that load classes by name. Other tests unpack the jar. */
-@Tag("long")
 class PlainJarIT {
 
     private final TestCa ca = TestCa.named("plain");

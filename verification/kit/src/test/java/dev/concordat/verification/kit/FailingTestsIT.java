@@ -41,6 +41,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.client.RestClient;
 
 /** Runs test classes that make the usual mistakes, and checks how they fail. */
+@Tag("long")
 class FailingTestsIT {
 
     private static final String ONLY_FROM_HERE = "is run by FailingTestsIT";

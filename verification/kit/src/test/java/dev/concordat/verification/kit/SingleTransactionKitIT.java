@@ -21,6 +21,7 @@ import dev.concordat.verification.support.PostgresServer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -36,6 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 @SpringBootTest(properties = {"concordat.single-transaction=true", "concordat.strict=true"})
 @ConcordatTest
 @Import(SingleTransactionKitIT.Counter.class)
+@Tag("long")
 class SingleTransactionKitIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

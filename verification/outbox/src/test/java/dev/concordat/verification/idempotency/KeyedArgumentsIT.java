@@ -44,6 +44,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.activemq.command.ActiveMQMapMessage;
 import org.apache.catalina.realm.GenericPrincipal;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -61,6 +62,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Which arguments repeat a call, and which reuse its key. */
+@Tag("long")
 class KeyedArgumentsIT extends KeyedShop {
 
     record Money(int amount, @Nullable Object currency) {}

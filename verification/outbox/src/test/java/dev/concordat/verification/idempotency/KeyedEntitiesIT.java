@@ -19,10 +19,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.ResponseEntity;
 
 /** A key changes nothing in a call whose arguments or result are JPA entities. */
+@Tag("long")
 class KeyedEntitiesIT extends KeyedShop {
 
     private static final int FIRST = Integer.getInteger("keys.first", 1);

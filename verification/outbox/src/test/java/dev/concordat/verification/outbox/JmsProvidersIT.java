@@ -33,6 +33,7 @@ import org.springframework.jms.support.QosSettings;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
+@Tag("long")
 class JmsProvidersIT extends BrokerCases {
 
     @AutoClose

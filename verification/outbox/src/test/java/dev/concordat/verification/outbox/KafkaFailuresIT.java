@@ -31,6 +31,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests that a record which Kafka does not take affects only its key. */
+@Tag("long")
 class KafkaFailuresIT extends BrokerCases {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaFailuresIT.class);

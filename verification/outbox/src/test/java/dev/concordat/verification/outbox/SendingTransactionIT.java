@@ -20,6 +20,7 @@ import dev.concordat.verification.support.PostgresServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ import org.springframework.web.context.WebApplicationContext;
 @ConcordatTest(stubbedBrokers = true)
 @Import({SendingTransactionIT.Managers.class, SendingTransactionIT.Tries.class})
 @DirtiesContext
+@Tag("long")
 class SendingTransactionIT {
 
     @Autowired

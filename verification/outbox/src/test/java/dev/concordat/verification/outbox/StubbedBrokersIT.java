@@ -24,6 +24,7 @@ import jakarta.jms.Session;
 import java.util.List;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.amqp.core.MessageProperties;
 import org.springframework.amqp.rabbit.connection.CorrelationData;
@@ -58,6 +59,7 @@ import org.springframework.web.bind.annotation.RestController;
 @ConcordatTest(stubbedBrokers = true)
 @Import(StubbedBrokersIT.Endpoint.class)
 @DirtiesContext
+@Tag("long")
 class StubbedBrokersIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

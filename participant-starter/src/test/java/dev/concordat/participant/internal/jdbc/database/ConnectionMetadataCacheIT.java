@@ -12,9 +12,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests identifying the database behind a connection, against a real server. */
+@Tag("long")
 class ConnectionMetadataCacheIT {
 
     private final Dialects dialects = new Dialects();

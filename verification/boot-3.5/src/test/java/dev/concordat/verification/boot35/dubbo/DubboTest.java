@@ -116,6 +116,7 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, plain", "tri, plain", "dubbo, async-context", "tri, async-context"})
+    @Tag("smoke")
     void aCallCommitsAndAbortsWithItsTransaction(String protocol, String item) {
         Stock remote = shop.refer(stock.url(protocol));
 

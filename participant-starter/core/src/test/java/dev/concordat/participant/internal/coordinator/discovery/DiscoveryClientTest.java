@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -28,6 +29,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /** Tests a coordinator client whose nodes come from an application's own {@link DiscoveryClient}. */
+@Tag("long")
 class DiscoveryClientTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs random conversations of up to four levels through real registries, with lists as databases. Calls succeed, fail
  * or are lost, and every caller continues. A commit must contain exactly the writes whose calls all succeeded.
  */
+@Tag("long")
 class CallTreeTest {
 
     private static final int SEEDS = 50_000;
