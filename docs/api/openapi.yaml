@@ -212,9 +212,11 @@ paths:
       - Transactions
       summary: Decide several transactions in one call
       description: "The transactions are independent. Each result has the status and\
-        \ body that a single commit request with await: decision would return. Every\
-        \ branch must have its vote. With the header Concordat-Await the request waits\
-        \ briefly for them."
+        \ body that a single commit request with await: decision would return. With\
+        \ the header Concordat-Await the request waits briefly for them. Every branch\
+        \ must have its vote, unless requestVotes is true. The votes of held branches\
+        \ are then requested together. A commit that still lacks a vote after 200\
+        \ ms gets 503 votes-pending, and must be sent alone."
       operationId: commits
       requestBody:
         content:
@@ -2052,6 +2054,8 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/GroupedCommit"
+        requestVotes:
+          type: boolean
     GroupedCommit:
       type: object
       properties:
@@ -2062,6 +2066,8 @@ components:
           items:
             $ref: "#/components/schemas/BranchRequest"
         traceparent:
+          type: string
+        receipts:
           type: string
     CommitsResponse:
       type: object
@@ -2346,8 +2352,9 @@ components:
         \ membership-conflict (409), database-conflict (409), not-resolvable (409),\
         \ lock-held (409), lock-lost (409), outcome-forgotten (410), too-large (413),\
         \ unsupported-media-type (415), foreign-host (421), rate-limited (429), internal-error\
-        \ (500), unavailable (503), overloaded (503), cut-unavailable (503), history-unavailable\
-        \ (503), outcome-unknown (504). This node explains it there."
+        \ (500), unavailable (503), overloaded (503), votes-pending (503), cut-unavailable\
+        \ (503), history-unavailable (503), outcome-unknown (504). This node explains\
+        \ it there."
       properties:
         type:
           type: string

@@ -59,8 +59,8 @@ final class CommitsController {
             description = "The transactions are independent. Each result has the status and body that a single"
                     + " commit request with await: decision would return. With"
                     + " the header Concordat-Await the request waits briefly for them. Every branch must have its vote,"
-                    + " unless requestVotes is true. A commit whose votes are late then gets 503 votes-pending, and must"
-                    + " be sent alone.")
+                    + " unless requestVotes is true. The votes of held branches are then requested together. A commit"
+                    + " that still lacks a vote after 200 ms gets 503 votes-pending, and must be sent alone.")
     @ApiResponse(responseCode = "200", description = "a result for each commit, in request order")
     CommitsResponse commits(@RequestBody CommitsBody request, HttpServletRequest http) {
         List<PendingCall<GroupedAnswer>> pending = new ArrayList<>();

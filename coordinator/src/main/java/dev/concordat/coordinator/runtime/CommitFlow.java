@@ -36,10 +36,12 @@ final class CommitFlow implements PendingCall<Reply> {
         this.clock = clock;
         this.commitSpec = commitSpec;
         this.plan = new CommitPlan(commitSpec, System.nanoTime());
-        // Elsewhere the read comes first: a node without a leader must fail fast, and not wait for a round's timeout.
+        // A follower reads before a round of its own: without a leader it must fail fast, not at the round's timeout.
         boolean skipsRead = commitSpec.lacksVotes() && (sharedVotes != null || log.isLeader());
         this.nextStep = skipsRead ? plan.start(log.applied(), clock.millis()) : plan.start();
         this.pendingEntry = beginEntry(nextStep);
+        // A read and a round of its own would delay the batch, so such a commit is returned undecided.
+        this.awaitsSharedVotes = sharedVotes != null && commitSpec.mayListUnvotedStep();
         if (sharedVotes != null && nextStep instanceof CommitPlan.Step.RequestVotes request) {
             awaitsSharedVotes = true;
             sharedVotes.accept(new SharedVoting.Request(

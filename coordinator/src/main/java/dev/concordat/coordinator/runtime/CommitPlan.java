@@ -82,11 +82,13 @@ final class CommitPlan {
     }
 
     /**
-     * Like {@link #start()}, but requests the votes that are missing in the applied state without reading first. If that state is
-     * out of date, the requests are needless but harmless, because only the log or a read determines the response.
+     * Like {@link #start()}, but requests the votes of held branches without reading first. If the applied state is out of date,
+     * the requests may be needless, but only the log or a read determines the response. Other branches need the read: a state that
+     * lacks a step's enlistment would request its vote, and so commit a step that must be cancelled (R15).
      */
     Step start(CoordinatorState applied, long wallMillis) {
-        return !hasAllVotes(proposal)
+        return commitSpec.lacksVotes()
+                        && !commitSpec.mayListUnvotedStep()
                         && dryRun(applied, wallMillis) instanceof Reply.Rejected rejected
                         && rejected.rejection() instanceof Rejection.VotesMissing
                 ? onProposalReply(rejected)

@@ -55,6 +55,11 @@ public record CommitSpec(
         return branches.stream().anyMatch(branch -> branch.vote() == null);
     }
 
+    /** Whether a listed branch has neither a vote nor a holding instance. Only the current state shows whether it is a saga's step. */
+    boolean mayListUnvotedStep() {
+        return branches.stream().anyMatch(branch -> branch.vote() == null && branch.instance() == null);
+    }
+
     /** Creates the commit command with these branches. */
     Command.DecideCommit toCommand(List<BranchSpec> votedBranches) {
         return new Command.DecideCommit(id, votedBranches, owner, operator, trace);

@@ -35,6 +35,8 @@ public final class FakeLog implements ReplicatedLog {
     private final Replica replica;
     private @Nullable Long term = 1L;
     private long entries;
+    private long reads;
+    private boolean follows;
     private long snapshot = Replica.NO_INDEX;
     private AppendOutcome next = AppendOutcome.APPLIED;
     private boolean closed;
@@ -61,6 +63,21 @@ public final class FakeLog implements ReplicatedLog {
     public synchronized void stepDown() {
         term = null;
         replica.notifyNotLeader();
+    }
+
+    /** Acts as a follower that forwards its appends and reads to a leader. */
+    public synchronized void follow() {
+        follows = true;
+    }
+
+    @Override
+    public synchronized boolean isReadyLeader() {
+        return term != null && !follows;
+    }
+
+    /** Returns the number of linearizable reads so far. */
+    public synchronized long reads() {
+        return reads;
     }
 
     /** Returns the number of entries appended so far. */
@@ -106,7 +123,8 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<CoordinatorState> read() {
+    public synchronized CompletableFuture<CoordinatorState> read() {
+        reads++;
         return CompletableFuture.completedFuture(applied());
     }
 

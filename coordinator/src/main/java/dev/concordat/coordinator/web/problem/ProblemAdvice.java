@@ -91,8 +91,8 @@ public final class ProblemAdvice {
                         + ": retry later with the same body.");
             case VotesPendingException pending ->
                 Problem.VOTES_PENDING.because(
-                        "Nothing was decided, because not all votes arrived in time for the batch:"
-                                + " send this commit alone, to /v1/transactions/{id}/commit.");
+                        "Nothing was decided, because the batch did not obtain all votes of this commit:"
+                                + " send it alone, to /v1/transactions/{id}/commit.");
             case IndeterminateException indeterminate ->
                 Problem.OUTCOME_UNKNOWN.because(
                         "The cluster did not respond in time. The outcome is unknown: the command may or may not"
