@@ -37,6 +37,7 @@ final class PollMetrics extends OncePerRequestFilter implements ObservationPredi
     private static final String SAMPLE = Sample.class.getName();
 
     private final ObjectProvider<MeterRegistry> registry;
+    private final String timerName;
 
     /** The tags that observations get from the configuration. All timers of one name need the same tag keys. */
     private final Map<String, String> commonTags;
@@ -45,8 +46,10 @@ final class PollMetrics extends OncePerRequestFilter implements ObservationPredi
 
     PollMetrics(ObjectProvider<MeterRegistry> registry, Environment environment) {
         this.registry = registry;
-        this.commonTags = Binder.get(environment)
-                .bind("management.observations.key-values", Bindable.mapOf(String.class, String.class))
+        Binder binder = Binder.get(environment);
+        this.timerName = binder.bind("management.observations.http.server.requests.name", String.class)
+                .orElseGet(() -> "http.server.requests");
+        this.commonTags = binder.bind("management.observations.key-values", Bindable.mapOf(String.class, String.class))
                 .orElseGet(Map::of);
     }
 
@@ -73,7 +76,7 @@ final class PollMetrics extends OncePerRequestFilter implements ObservationPredi
     }
 
     private Timer timer(int status) {
-        Timer.Builder timer = Timer.builder("http.server.requests")
+        Timer.Builder timer = Timer.builder(timerName)
                 .tags("error", "none", "exception", "none", "method", "POST", "uri", PollRequest.PATH)
                 .tags(
                         "status",
