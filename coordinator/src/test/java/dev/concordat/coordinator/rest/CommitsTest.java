@@ -1,20 +1,26 @@
 package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -40,11 +46,16 @@ class CommitsTest {
             client  client  token-of-client-1234
             crowd   client  token-of-crowd-1234
             hasty   client  token-of-hasty-1234
+            talker  client  token-of-talker-1234
+            clinic  participant  token-of-clinic-1234
             """);
         node = RunningNode.start(
                 directory.resolve("data"),
                 "--concordat.security.token-file=" + tokens,
-                "--concordat.security.rate-limit=50");
+                "--concordat.security.rate-limit=50",
+                "--management.observations.key-values.region=north");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     @AfterAll
@@ -202,6 +213,143 @@ class CommitsTest {
             Thread.currentThread().interrupt();
             return "refused";
         }
+    }
+
+    /** Registers an instance of the clinic, and returns a branch list with one branch that it holds. */
+    private static String heldBy(String instance, String url) {
+        Response lease = node.send(
+                "PUT",
+                "/v1/participants/clinic/instances/" + instance,
+                "{\"url\":\"" + url + "\",\"ttl\":\"PT5M\"}",
+                "Content-Type",
+                "application/json",
+                "Authorization",
+                "Bearer token-of-clinic-1234");
+        assertThat(lease.status()).as(lease.response().body()).isEqualTo(200);
+        return "[{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"" + instance + "\"}]";
+    }
+
+    private static String one(TransactionId id, String branches) {
+        return one(id).replace(PREPARED, branches);
+    }
+
+    private static String withReceipts(String commit, String sum) {
+        return commit.replace("]}", "],\"receipts\":\"\\\"1\\\";sum=\\\"" + sum + "\\\"\"}");
+    }
+
+    private static List<JsonNode> commitRequestingVotes(String... commits) {
+        Response response = post(
+                "/v1/commits", "{\"requestVotes\":true,\"commits\":[" + String.join(",", commits) + "]}", "talker");
+        assertThat(response.status()).as(response.response().body()).isEqualTo(200);
+        return response.json().path("answers").valueStream().toList();
+    }
+
+    /** On a busy machine any vote can miss the shared round, so the check is repeated with new transactions. */
+    private static void withPunctualVotes(ThrowingRunnable check) {
+        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).untilAsserted(check);
+    }
+
+    @Test
+    void commitsWithoutVotesShareOnePrepareOrderPerInstance() throws IOException {
+        try (FixedResultParticipant first = new FixedResultParticipant("prepared", "");
+                FixedResultParticipant second = new FixedResultParticipant("prepared", "")) {
+            List<String> lists = List.of(heldBy("first", first.url()), heldBy("second", second.url()));
+
+            withPunctualVotes(() -> {
+                List<Integer> before = List.of(first.prepareOrders(), second.prepareOrders());
+
+                List<JsonNode> responses = commitRequestingVotes(IntStream.range(0, 8)
+                        .mapToObj(i -> one(node.newId(), lists.get(i % 2)))
+                        .toArray(String[]::new));
+
+                assertThat(statuses(responses)).hasSize(8).containsOnly(200);
+                assertThat(List.of(first.prepareOrders(), second.prepareOrders()))
+                        .containsExactly(before.get(0) + 1, before.get(1) + 1);
+            });
+        }
+    }
+
+    @Test
+    void slowOrDeadInstanceLeavesOnlyItsOwnCommitsUndecided() throws IOException {
+        CompletableFuture<String> slowVote = new CompletableFuture<>();
+        try (FixedResultParticipant quick = new FixedResultParticipant("prepared", "");
+                FixedResultParticipant slow = new FixedResultParticipant(slowVote::join, "")) {
+            String atQuick = heldBy("quick", quick.url());
+            String atSlow = heldBy("slow", slow.url());
+            String atDead = atSlow.replace("slow", "without-a-lease");
+            TransactionId late = node.newId();
+
+            withPunctualVotes(() -> {
+                List<JsonNode> responses =
+                        commitRequestingVotes(one(late, atSlow), one(node.newId(), atDead), one(node.newId(), atQuick));
+
+                assertThat(statuses(responses)).containsExactly(503, 503, 200);
+                assertThat(responses.subList(0, 2))
+                        .allMatch(response ->
+                                response.path("body").path("type").asString().endsWith("/votes-pending"));
+            });
+            assertThat(node.log().applied().table().find(late)).isNull();
+
+            slowVote.complete("prepared");
+            Response alone = post(
+                    "/v1/transactions/" + late + "/commit",
+                    "{\"await\":\"decision\",\"branches\":" + atSlow + "}",
+                    "client");
+            assertThat(alone.text("decision")).isEqualTo("commit");
+        } finally {
+            slowVote.complete("refused");
+        }
+    }
+
+    @Test
+    void refusalOrWrongReceiptsAbortOnlyTheirOwnCommit() throws IOException {
+        try (FixedResultParticipant willing = new FixedResultParticipant("prepared", "receipts=00000000000000ff");
+                FixedResultParticipant refusing = new FixedResultParticipant("refused", "no")) {
+            String atWilling = heldBy("willing", willing.url());
+            String atRefusing = heldBy("refusing", refusing.url());
+
+            withPunctualVotes(() -> {
+                List<JsonNode> responses = commitRequestingVotes(
+                        one(node.newId(), atRefusing),
+                        withReceipts(one(node.newId(), atWilling), "00000000000000aa"),
+                        withReceipts(one(node.newId(), atWilling), "00000000000000ff"),
+                        withReceipts(one(node.newId(), atWilling), "no sum"),
+                        one(node.newId()));
+
+                assertThat(statuses(responses)).containsExactly(409, 409, 200, 400, 200);
+                assertThat(responses.subList(0, 2))
+                        .extracting(
+                                response -> response.path("body").path("reason").asString())
+                        .containsOnly("vote-refused");
+                assertThat(responses.get(1).path("body").path("detail").asString())
+                        .contains("lost-call: ");
+            });
+        }
+    }
+
+    @Test
+    void branchWithoutAVoteIsRejectedUnlessVotesAreRequested() {
+        String commit = one(node.newId(), PREPARED.replace("\"vote\":\"prepared\"", "\"instance\":\"i-1\""));
+
+        for (String flag : List.of("", "\"requestVotes\":false,")) {
+            assertThat(post("/v1/commits", "{" + flag + "\"commits\":[" + commit + "]}", "client")
+                            .slug())
+                    .isEqualTo("invalid-request");
+        }
+    }
+
+    /** Polls are timed without an observation, unlike commits. */
+    @Test
+    void pollHasTheSameMetricTagsAsACommit() {
+        commit("client", Stream.of(one(node.newId())));
+        Response poll = post(PollRequest.PATH, "{\"participant\":\"clinic\",\"channel\":\"c\",\"slot\":0}", "clinic");
+        assertThat(poll.status()).isEqualTo(200);
+
+        String count = "http_server_requests_seconds_count{error=\"none\",exception=\"none\",method=\"POST\","
+                + "outcome=\"SUCCESS\",region=\"north\",status=\"200\",uri=\"";
+        await().untilAsserted(() -> assertThat(
+                        node.get("/actuator/prometheus").response().body())
+                .contains(count + "/v1/commits\"} ", count + "/v1/polls\"} 1\n"));
     }
 
     @Test

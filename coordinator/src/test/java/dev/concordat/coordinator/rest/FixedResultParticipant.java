@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
@@ -22,6 +23,7 @@ public final class FixedResultParticipant implements AutoCloseable {
     private final HttpServer server;
     private final Supplier<String> result;
     private final String detail;
+    private final AtomicInteger prepareOrders = new AtomicInteger();
 
     public FixedResultParticipant(String result, String detail) throws IOException {
         this(() -> result, detail);
@@ -45,7 +47,15 @@ public final class FixedResultParticipant implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
+    /** Returns the number of prepare orders received so far. */
+    int prepareOrders() {
+        return prepareOrders.get();
+    }
+
     private void respond(HttpExchange exchange) throws IOException {
+        if (exchange.getRequestURI().getPath().endsWith("/prepare")) {
+            prepareOrders.incrementAndGet();
+        }
         JsonNode requested = MAPPER.readTree(exchange.getRequestBody().readAllBytes());
         List<Map<String, String>> results = StreamSupport.stream(
                         requested.path("branches").spliterator(), false)

@@ -26,6 +26,7 @@ class AbortReasonDocumentationTest {
             "content-length",
             "database-conflict",
             "foreign-cluster",
+            "held-by",
             "held-elsewhere",
             "history-unavailable",
             "invalid-request",
@@ -55,6 +56,7 @@ class AbortReasonDocumentationTest {
             "transfer-encoding",
             "unknown-cluster",
             "url-not-allowed",
+            "votes-pending",
             "warm-up");
 
     @Test
