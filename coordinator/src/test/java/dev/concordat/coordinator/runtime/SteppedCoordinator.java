@@ -40,6 +40,11 @@ public final class SteppedCoordinator {
         void requestVotes(TransactionId id, List<Branch> branches, Duration timeout, Consumer<RoundResult> then);
     }
 
+    /** An asynchronous {@link SharedVoting}, which runs {@code then} when it has ended. */
+    public interface SharedRound {
+        void requestVotes(List<SharedVoting.Request> requests, Runnable then);
+    }
+
     /** The faults that a mutant injects here. All methods return false without a mutant. */
     public interface InjectedBugs {
         boolean forgetsIndeterminateAppend();
@@ -145,7 +150,41 @@ public final class SteppedCoordinator {
             return;
         }
         CommitPlan plan = new CommitPlan(order, schedule.nanos());
-        runStep(order, plan, plan.start(), handler);
+        runStep(order, plan, log.isReadyLeader() ? plan.start(log.applied(), clock.millis()) : plan.start(), handler);
+    }
+
+    /** The commits of one request with {@code requestVotes}. */
+    public final class Batch {
+
+        private final List<SharedVoting.Request> requests = new ArrayList<>();
+        private final List<ResultHandler<Reply>> awaitingVotes = new ArrayList<>();
+
+        public void commit(CommitSpec order, ResultHandler<Reply> handler) {
+            if (isRefused(order.branches(), handler)) {
+                return;
+            }
+            CommitPlan plan = new CommitPlan(order, schedule.nanos());
+            CommitPlan.Step first = plan.start(log.applied(), clock.millis());
+            if (first instanceof CommitPlan.Step.RequestVotes missing) {
+                awaitingVotes.add(handler);
+                requests.add(new SharedVoting.Request(order.id(), missing.branches(), null, round -> {
+                    awaitingVotes.remove(handler);
+                    runStep(order, plan, plan.onVotes(round), handler);
+                }));
+            } else if (order.mayListUnvotedStep()) {
+                awaitingVotes.add(handler);
+            } else {
+                runStep(order, plan, first, handler);
+            }
+        }
+
+        /** Runs the shared round, and then rejects the commits that still lack votes. */
+        public void requestVotes(SharedRound round) {
+            round.requestVotes(
+                    requests,
+                    () -> awaitingVotes.forEach(
+                            handler -> schedule.after(0, () -> handler.failed().accept(new VotesPendingException()))));
+        }
     }
 
     private void runStep(CommitSpec order, CommitPlan plan, CommitPlan.Step step, ResultHandler<Reply> handler) {

@@ -28,7 +28,12 @@ final class CommitGroups {
     private final CommitBatchPlan<QueuedCommit> plan;
 
     /** One transaction's part of a group. */
-    record Commit(TransactionId id, List<BranchSpec> branches) {}
+    record Commit(TransactionId id, List<BranchSpec> branches) {
+
+        boolean needsVotes() {
+            return branches.stream().anyMatch(branch -> branch.vote() == null);
+        }
+    }
 
     /** The response for one transaction of a group. */
     record Part(TransactionId id, SimulatedNode.Response<Reply> answer) {}
@@ -52,11 +57,10 @@ final class CommitGroups {
         }
     }
 
-    CommitGroups(SimulationContext context, SimulatedClient client) {
+    CommitGroups(SimulationContext context, SimulatedClient client, int maxInFlight) {
         this.context = context;
         this.client = client;
-        // With the starter's limit, a seed's few transactions would hardly ever form a group.
-        this.plan = new CommitBatchPlan<>(context.polling == null ? 1 : 2);
+        this.plan = new CommitBatchPlan<>(maxInFlight);
     }
 
     void submit(
@@ -66,7 +70,12 @@ final class CommitGroups {
             BooleanSupplier isWanted,
             RetryingRequest.ResultListener<Reply> received) {
         plan.add(new QueuedCommit(commit, node, timeout, isWanted, received));
-        sendWaiting();
+        if (commit.needsVotes()) {
+            // As if a request were in flight for a moment, so that simultaneous commits share their prepare orders.
+            context.eventQueue.after(1, this::sendWaiting);
+        } else {
+            sendWaiting();
+        }
     }
 
     private void sendWaiting() {
@@ -74,6 +83,22 @@ final class CommitGroups {
                 !group.isEmpty();
                 group = plan.next(context.eventQueue.nanos())) {
             new Request(group).send();
+        }
+    }
+
+    /** Sends a commit whose votes its group did not obtain. The result of this request is that of the attempt. */
+    private void sendAlone(QueuedCommit queued) {
+        if (queued.isAwaited()) {
+            client.send(
+                    queued.node(),
+                    queued.timeout(),
+                    (RetryingRequest.Request<Reply>) (node, reply) -> node.commit(queued.commit(), reply),
+                    (reply, response) -> {
+                        if (response != null && response.served().phase().startsWith("commit")) {
+                            context.cover(CoverageGoal.COMMITTED_ALONE_AFTER_VOTES_PENDING);
+                        }
+                        queued.heard().ended(reply, response);
+                    });
         }
     }
 
@@ -158,6 +183,10 @@ final class CommitGroups {
                 ServedResponse served = part.answer().served();
                 RequestResult reply = CommitBatchPlan.resultFor(
                         each.commit().id().value(), part.id().value(), served.status(), served.type(), "");
+                if (CommitBatchPlan.needsOwnRequest(reply)) {
+                    sendAlone(each);
+                    continue;
+                }
                 if (refused && context.is(Mutation.APPLIES_ONE_REFUSAL_TO_GROUP)) {
                     reply = new RequestResult.NotDelivered("as another one");
                 }

@@ -21,6 +21,7 @@ final class SimulatedClient {
     final HedgeBudget hedges = new HedgeBudget();
     private final SimulationContext context;
     private final CommitGroups[] groups = new CommitGroups[Network.NODES];
+    private final CommitGroups[] groupsWithoutVotes = new CommitGroups[Network.NODES];
     private int preferred;
 
     SimulatedClient(SimulationContext context, int place) {
@@ -32,7 +33,9 @@ final class SimulatedClient {
             spent = hedges.tryAcquire();
         }
         for (int node = 0; node < Network.NODES && context.groups; node++) {
-            groups[node] = new CommitGroups(context, this);
+            // With the starter's limits, a seed's few transactions would hardly ever form a group.
+            groups[node] = new CommitGroups(context, this, context.polling == null ? 1 : 2);
+            groupsWithoutVotes[node] = new CommitGroups(context, this, 1);
         }
     }
 
@@ -48,8 +51,9 @@ final class SimulatedClient {
 
     /** Returns the transport for a commit that shares its request with other waiting commits. */
     RetryingRequest.Transport<Reply> groupedTransport(CommitGroups.Commit commit) {
+        CommitGroups[] queues = commit.needsVotes() ? groupsWithoutVotes : groups;
         return (node, timeout, isWanted, received) ->
-                groups[node.number].submit(commit, node, timeout, isWanted, received);
+                queues[node.number].submit(commit, node, timeout, isWanted, received);
     }
 
     /** Sends one request to one node and reports the result. */

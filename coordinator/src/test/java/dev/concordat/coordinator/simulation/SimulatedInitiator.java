@@ -99,7 +99,7 @@ final class SimulatedInitiator {
         this.budget = context.oneIn(2) ? 7_000 : context.between(500, 3_000);
         this.account = (int) context.between(0, context.accounts);
         this.amount = kind == Kind.READ_ONLY ? 0 : context.between(1, 9);
-        this.heldCalls = isHeld() ? 2 * (int) context.between(1, 4) : 0;
+        this.heldCalls = isHeld() ? 2 * (int) context.between(1, context.sharesVotes ? 2 : 4) : 0;
         this.registry = BranchRegistry.ofInitiator(SELF, context.is(Mutation.OMITS_LOST_CALL));
     }
 
@@ -408,7 +408,11 @@ final class SimulatedInitiator {
         }
         if (isBegun() || isSilent() || isHeld()) {
             works &= !isHeld() || !context.oneIn(6);
-            endByRequest();
+            if (context.sharesVotes) {
+                atNextMeeting(this::endByRequest);
+            } else {
+                endByRequest();
+            }
             return;
         }
         if (kind == Kind.ABANDONED) {
@@ -417,13 +421,15 @@ final class SimulatedInitiator {
             registry.setRollbackOnly("deadline-passed", "its time was up");
         }
         if (context.groups) {
-            // Aligns the callers' completion times, so that their commits coincide.
-            context.eventQueue.after(
-                    MEETING - context.eventQueue.now() % MEETING,
-                    () -> runStep(CompletionPlan.of(registry.sealForCompletion())));
+            atNextMeeting(() -> runStep(CompletionPlan.of(registry.sealForCompletion())));
         } else {
             runStep(CompletionPlan.of(registry.sealForCompletion()));
         }
+    }
+
+    /** Aligns the callers' completion times, so that their commits coincide. */
+    private void atNextMeeting(Runnable completion) {
+        context.eventQueue.after(MEETING - context.eventQueue.now() % MEETING, completion);
     }
 
     /** Follows the plan as an initiator with the starter does. */
@@ -454,17 +460,13 @@ final class SimulatedInitiator {
         diesAt(CrashPoint.CALLER_AFTER_COMMIT_SENT);
     }
 
-    /** Commits in a group if the process groups commits and no vote is missing. */
+    /** Commits in a group if the process groups commits of this kind. */
     private RetryingRequest<Reply> commitBy(
             SimulatedClient sender, List<BranchSpec> branches, Consumer<RetryingRequest.Result<Reply>> callback) {
-        if (context.groups && !isBegun() && branches.stream().allMatch(branch -> branch.vote() != null)) {
+        CommitGroups.Commit commit = new CommitGroups.Commit(id, branches);
+        if (commit.needsVotes() ? context.sharesVotes : context.groups && !isBegun()) {
             return new RetryingRequest<>(
-                    context,
-                    sender,
-                    this::isAlive,
-                    sender.groupedTransport(new CommitGroups.Commit(id, branches)),
-                    budget,
-                    callback);
+                    context, sender, this::isAlive, sender.groupedTransport(commit), budget, callback);
         }
         return new RetryingRequest<>(
                 context,

@@ -309,6 +309,11 @@ final class SimulatedLog implements ReplicatedLog {
     }
 
     @Override
+    public boolean isReadyLeader() {
+        return context.sharesVotes && node.isReady();
+    }
+
+    @Override
     public LogStatus status() {
         throw new UnsupportedOperationException("nobody asks for it here");
     }

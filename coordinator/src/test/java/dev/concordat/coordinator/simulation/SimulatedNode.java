@@ -8,6 +8,7 @@ import dev.concordat.coordinator.dispatch.DispatchSettings;
 import dev.concordat.coordinator.dispatch.SteppedCircuits;
 import dev.concordat.coordinator.dispatch.SteppedDispatcher;
 import dev.concordat.coordinator.dispatch.SteppedRound;
+import dev.concordat.coordinator.dispatch.SteppedSharedRound;
 import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.rest.ServedResponse;
 import dev.concordat.coordinator.runtime.AppliedFeed;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +111,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
     private final Map<TransactionId, Integer> callsInFlight = new TreeMap<>();
     private long electedTerm;
     private long readyFrom;
+    private long roundsStarted;
 
     SimulatedNode(SimulationContext context, int number) {
         this.context = context;
@@ -158,6 +161,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
             List<Branch> requested = context.is(Mutation.PREPARES_HELD_BRANCH_AT_ANY_INSTANCE)
                     ? branches.stream().map(SimulatedNode::withoutHolder).toList()
                     : branches;
+            roundsStarted++;
             refusedSince.remove(id);
             round.requestVotes(id, requested, timeout, result -> {
                 context.checks.onRoundResult(result);
@@ -399,6 +403,19 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
     }
 
     void commit(TransactionId id, List<BranchSpec> branches, Duration voting, Consumer<Response<Reply>> reply) {
+        long roundsBefore = roundsStarted;
+        commit(current.coordinator::commit, id, branches, voting, reply);
+        if (roundsStarted > roundsBefore) {
+            context.cover(CoverageGoal.ROUND_STARTED_WITHOUT_A_READ);
+        }
+    }
+
+    private void commit(
+            BiConsumer<CommitSpec, SteppedCoordinator.ResultHandler<Reply>> flow,
+            TransactionId id,
+            List<BranchSpec> branches,
+            Duration voting,
+            Consumer<Response<Reply>> reply) {
         if (isRejected(id, reply)) {
             return;
         }
@@ -415,7 +432,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
         FinishingInstance.announce(context, current.dispatcher.delayed(), id, branches, requested > 1);
         Incarnation asking = current;
         SteppedCoordinator.ResultHandler<Reply> response = handlerFor(ServedResponse::ofCommit, reply);
-        current.coordinator.commit(
+        flow.accept(
                 new CommitSpec(id, branches, voting, Duration.ZERO),
                 new SteppedCoordinator.ResultHandler<>(response.then(), failure -> {
                     boolean alone = requested == 1 && Objects.equals(asking.commitRequests.get(id), 1);
@@ -426,7 +443,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
                 }));
     }
 
-    /** Commits with all votes, so that no voting round is needed. */
+    /** Handles a commit that was sent without its group. */
     void commit(CommitGroups.Commit commit, Consumer<Response<Reply>> reply) {
         commit(commit.id(), commit.branches(), SimulatedInitiator.VOTING, reply);
     }
@@ -442,6 +459,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
             return;
         }
         long ownIncarnation = incarnation;
+        boolean requestsVotes = commits.stream().anyMatch(CommitGroups.Commit::needsVotes);
+        SteppedCoordinator.Batch batch = current.coordinator.new Batch();
         Map<Integer, CommitGroups.Part> parts = new TreeMap<>();
         for (int i = 0; i < commits.size() && up && incarnation == ownIncarnation; i++) {
             int place = i;
@@ -454,10 +473,27 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
             };
             if (i > 0 && context.faults.refusesForLoad()) {
                 each.accept(new Response<>(overloaded(), null));
+            } else if (requestsVotes) {
+                commit(batch::commit, id, commits.get(i).branches(), SimulatedInitiator.VOTING, each);
             } else {
                 commit(commits.get(i), each);
             }
         }
+        if (requestsVotes && up && incarnation == ownIncarnation) {
+            batch.requestVotes(sharedRound());
+        }
+    }
+
+    private SteppedCoordinator.SharedRound sharedRound() {
+        return new ObservedSharedRound(
+                context,
+                new SteppedSharedRound(
+                        current.log::applied,
+                        this::prepareShared,
+                        current.circuits,
+                        DISPATCH,
+                        incarnationSchedule(),
+                        context.random));
     }
 
     private static ServedResponse overloaded() {
@@ -623,6 +659,31 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
                     },
                     CrashPoint.NODE_AFTER_PREPARE);
         }
+    }
+
+    private void prepareShared(
+            String base,
+            @Nullable String instance,
+            List<BranchKey> branches,
+            Duration timeout,
+            Consumer<CallResult> callback) {
+        context.checks.onVoteRequest(base, branches);
+        if (!up || crashesAt(CrashPoint.NODE_BEFORE_PREPARE)) {
+            return;
+        }
+        if (current.log.size() < context.raft.size()) {
+            context.cover(CoverageGoal.VOTES_REQUESTED_FROM_A_STALE_STATE);
+        }
+        if (branches.stream().map(BranchKey::transaction).distinct().count() > 1) {
+            context.cover(CoverageGoal.ORDER_SHARED_BY_TRANSACTIONS);
+        }
+        Consumer<CallResult> observed = result -> {
+            if (result instanceof CallResult.NoResponse) {
+                context.cover(CoverageGoal.SHARED_ORDER_WITHOUT_RESPONSE);
+            }
+            callback.accept(result);
+        };
+        post(base, instance, Verb.PREPARE, branches, timeout.toMillis(), observed, CrashPoint.NODE_AFTER_PREPARE);
     }
 
     /** Tracks since when a round has received only refused connections from the holders of its branches. */

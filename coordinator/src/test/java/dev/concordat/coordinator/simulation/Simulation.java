@@ -78,7 +78,7 @@ final class Simulation {
         this.operators = new SimulatedClient(context, Network.CALLERS);
         this.retention = LIFETIME.plusSeconds(context.between(0, 20));
         this.straying = Math.floorMod(seed, STRAYING) == 59;
-        context.holds = Math.floorMod(seed, HOLDING) == 5;
+        context.holds = context.sharesVotes || Math.floorMod(seed, HOLDING) == 5;
         context.purgesUntil = Math.floorMod(seed, PURGING) >= PURGING - 2 ? Long.MAX_VALUE : 0;
     }
 
@@ -251,7 +251,7 @@ final class Simulation {
         if (context.locks && !context.oneIn(4)) {
             return SimulatedInitiator.Kind.BEGUN;
         }
-        if (context.holds && context.oneIn(2)) {
+        if (context.holds && (context.sharesVotes ? !context.oneIn(5) : context.oneIn(2))) {
             return context.oneIn(3) ? SimulatedInitiator.Kind.HELD_BEGUN : SimulatedInitiator.Kind.HELD;
         }
         if (context.groups && !context.oneIn(4)) {

@@ -24,6 +24,9 @@ final class SimulationContext {
     /** Commits are grouped in one of this many seeds, which leaves the others unchanged. */
     private static final int GROUPING = 8;
 
+    /** Votes are requested without a read, and for whole groups, in one of this many seeds. */
+    private static final int SHARING = 16;
+
     final EventQueue eventQueue = new EventQueue();
     final SplittableRandom random;
     final Faults faults;
@@ -55,6 +58,9 @@ final class SimulationContext {
     /** Whether, in this seed, the callers share one process that groups its commits. */
     final boolean groups;
 
+    /** Whether groups contain commits without votes, and leaders start a round without a read. Otherwise they act like 0.5. */
+    final boolean sharesVotes;
+
     /** Whether this seed has locks, as three in 64 do. */
     final boolean locks;
 
@@ -70,7 +76,8 @@ final class SimulationContext {
         this.random = new SplittableRandom(seed);
         this.mutation = mutation;
         this.coverage = coverage;
-        this.groups = Math.floorMod(seed, GROUPING) == 6;
+        this.sharesVotes = Math.floorMod(seed, SHARING) == 2;
+        this.groups = sharesVotes || Math.floorMod(seed, GROUPING) == 6;
         this.accounts = groups ? PostgresModel.MAX_ACCOUNTS : 2;
         this.faults = new Faults(random);
         this.trace = new Trace(eventQueue, verbose);

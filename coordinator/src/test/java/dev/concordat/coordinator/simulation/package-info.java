@@ -25,6 +25,7 @@
  *       prepared transactions;
  *   <li>aborts and enlistments by unrelated clients;
  *   <li>conversations and batched commits, each in one seed of eight;
+ *   <li>both together, with shared voting rounds and rounds that start without a read, in another seed of 16;
  *   <li>transaction locks and timed locks, in three seeds of 64;
  *   <li>fence purges followed by a redelivered request, in two seeds of 64.
  * </ul>
