@@ -272,6 +272,13 @@ public final class BranchEnlistment {
                     heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
             target.route().recordLocation(location);
             return work;
+        } catch (SQLException | RuntimeException e) {
+            try {
+                target.rollBackUnheldMark();
+            } catch (SQLException lost) {
+                e.addSuppressed(lost);
+            }
+            throw e;
         } finally {
             slot.releaseIfUnassigned();
         }

@@ -17,6 +17,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -44,6 +45,9 @@ final class TargetConnection implements ApplicationConnection {
 
     /** Whether the application's own connection is gone, so that the current one is fetched only if it is used. */
     private boolean replaced;
+
+    /** The session that may have a held transaction's mark, until that transaction takes the connection over. */
+    private @Nullable DriverView marked;
 
     private boolean singleStatement;
     private boolean autoCommitsAfterStatement;
@@ -132,7 +136,20 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public SessionProfile profileBeforeHolding(TransactionId transaction, String mark) throws SQLException {
-        return profile(transaction, () -> guard.driver().profileBeforeHolding(current(), transaction, mark));
+        return profile(transaction, () -> {
+            DriverView driver = guard.driver();
+            marked = driver.state() == DriverView.State.IDLE ? driver : null;
+            return driver.profileBeforeHolding(current(), transaction, mark);
+        });
+    }
+
+    /** Ends a transaction that {@link #profileBeforeHolding} has begun in vain. The pool does not know of it. */
+    void rollBackUnheldMark() throws SQLException {
+        DriverView driver = marked;
+        marked = null;
+        if (driver != null && driver.state() != DriverView.State.IDLE) {
+            driver.rollBack();
+        }
     }
 
     private SessionProfile profile(TransactionId transaction, BorrowedConnection.Work<SessionProfile> query)
@@ -228,6 +245,7 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public void transferOwnership() throws SQLException {
+        marked = null;
         if (singleStatement) {
             borrowed().setAutoCommit(false);
         }
@@ -253,6 +271,7 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public void returnToPool() throws SQLException {
+        rollBackUnheldMark();
         BorrowedConnection own = borrowed();
         DriverView.State state =
                 isUnusedReplacement() ? DriverView.State.IDLE : guard.driver().state();

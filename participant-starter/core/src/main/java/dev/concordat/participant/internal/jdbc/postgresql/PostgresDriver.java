@@ -70,7 +70,7 @@ final class PostgresDriver implements DriverView {
     @Override
     public SessionProfile profileBeforeHolding(Connection connection, TransactionId transaction, String mark)
             throws SQLException {
-        if (physical == null || state() != State.IDLE || physical.getAutoCommit()) {
+        if (physical == null || state() != State.IDLE || physical.getAutoCommit() || physical.isReadOnly()) {
             return profile(connection);
         }
         String sql = "begin; " + PROFILE + "; commit and chain; " + PostgresConversation.markSql(transaction, mark);

@@ -88,6 +88,8 @@ public final class KnownHolders {
      * @param blocking whether the scope's only thread waits for the call that is about to be sent
      */
     public @Nullable HolderList list(boolean blocking) {
+        // First, because a response that arrives during this method may name a holder.
+        boolean alone = blocking && registry.calls().hasNoConcurrentCalls();
         HolderList callers = inheritedList;
         if (callers == null || registry.calls().mayHaveUnknownHolders()) {
             return null;
@@ -97,10 +99,6 @@ public final class KnownHolders {
                 .forEach(branch -> all.add(HolderList.entry(branch.participant(), String.valueOf(branch.instance()))));
         reserved.forEach(
                 instance -> all.add(HolderList.entry(registry.participant().value(), instance)));
-        return all.size() > HolderList.MAX_SIZE
-                ? null
-                : new HolderList(
-                        List.copyOf(all),
-                        callers.serial() && blocking && registry.calls().hasNoConcurrentCalls());
+        return all.size() > HolderList.MAX_SIZE ? null : new HolderList(List.copyOf(all), callers.serial() && alone);
     }
 }
