@@ -560,6 +560,58 @@ class ConversationIT {
             order("abort");
         }
 
+        @Test
+        void callIsForwardedToTheListedHolder() throws Exception {
+            coordinator.respondWith(request -> participants(request, instance, bank.url("/concordat")));
+            withHolders(bank, "/write/a", "1", "");
+
+            HttpResponse<String> read = withHolders(other, "/read", "2", "bank/" + instance);
+
+            assertThat(read.body()).isEqualTo("1");
+            assertThat(branches(read)).isEqualTo(held);
+            order("abort");
+        }
+
+        /** A proxy has repeated the first call, and returned the response of the instance that votes. */
+        @Test
+        void repeatedFirstCallCommitsOnlyTheReturnedExecution() throws Exception {
+            withHolders(other, "/write/discarded", "1", "");
+            withHolders(bank, "/write/returned", "1", "");
+
+            assertThat(order("prepare")).contains("\"result\":\"prepared\"");
+            assertThat(orderAt(other, "commit", "1")).contains("\"result\":\"done\"");
+
+            assertThat(bank.notes()).containsExactly("returned");
+            assertThat(bank.prepared()).isEmpty();
+            assertThat(sessions()).isEmpty();
+        }
+
+        @Test
+        void laterCallAtTheInstanceOfADiscardedExecutionAborts() throws Exception {
+            withHolders(other, "/write/discarded", "1", "");
+            withHolders(bank, "/write/returned", "1", "");
+
+            HttpResponse<String> later = withHolders(other, "/read", "2", "bank/" + instance);
+
+            assertThat(later.headers().firstValue("Concordat-Abort").orElseThrow())
+                    .contains("held-twice");
+            order("abort");
+            orderAt(other, "abort", "1");
+            assertThat(sessions()).isEmpty();
+        }
+
+        private HttpResponse<String> withHolders(RunningNotes target, String path, String branch, String holders)
+                throws Exception {
+            HttpRequest plain = request(target.url(path), branch, TIME, true);
+            String header = plain.headers().firstValue("Concordat-Transaction").orElseThrow()
+                    + ";rules=single-transaction;held-by=\"" + holders + "\";serial";
+            return http.send(
+                    HttpRequest.newBuilder(plain, (name, value) -> true)
+                            .setHeader("Concordat-Transaction", header)
+                            .build(),
+                    BodyHandlers.ofString());
+        }
+
         private HttpResponse<String> at(RunningNotes instance, String path, String branch) throws Exception {
             return http.send(request(instance.url(path), branch, TIME, true), BodyHandlers.ofString());
         }

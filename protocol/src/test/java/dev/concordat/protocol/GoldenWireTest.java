@@ -3,6 +3,8 @@ package dev.concordat.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,6 +89,13 @@ class GoldenWireTest {
                                         List.of(new BranchRequest("2", "bank-b", Vote.READ_ONLY.wireName(), null)),
                                         "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")))),
                 Arguments.of(
+                        "commits-request-votes",
+                        CommitBatch.of(List.of(new CommitBatch.Item(
+                                ID,
+                                List.of(new BranchRequest("1", "bank-a", null, null, "i-7")),
+                                null,
+                                "\"1\";sum=\"0000000000000007\"")))),
+                Arguments.of(
                         "commits-response",
                         new CommitsResponse(List.of(
                                 new GroupedAnswer(ID, 200, Map.of("transaction", ID, "status", "committing"))))),
@@ -129,6 +139,20 @@ class GoldenWireTest {
 
         assertThat(json.readTree(written)).isEqualTo(json.readTree(golden(name)));
         assertThat((Object) json.readValue(golden(name), value.getClass())).isEqualTo(value);
+    }
+
+    /** Released coordinators reject unknown fields. */
+    @Test
+    void batchWithAllVotesIsWrittenLikeTheReleasedRequest() throws IOException {
+        CommitsRequest released = json.readValue(golden("commits-request"), CommitsRequest.class);
+        CommitBatch batch = CommitBatch.of(released.commits().stream()
+                .map(commit ->
+                        new CommitBatch.Item(commit.transaction(), commit.branches(), commit.traceparent(), null))
+                .toList());
+
+        assertThat(Json.wire().write(batch))
+                .isEqualTo(Json.wire().write(released))
+                .isEqualTo(golden("commits-request").replaceAll("\\s", ""));
     }
 
     private static String golden(String name) throws IOException {

@@ -21,6 +21,7 @@ import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.test.internal.coordinator.Transactions;
@@ -238,6 +239,44 @@ abstract class CoordinatorContract {
 
         assertThat(reply.join().problem()).isEqualTo("409 transaction-aborted vote-refused");
         assertThat(reply.join().text("detail")).startsWith("lost-call: ");
+    }
+
+    @Test
+    void batchRequestsTheVotesOfHeldBranches() {
+        var reply = commitInBatch(null);
+
+        execute("prepare", "prepared");
+        execute("commit", "done");
+
+        assertThat(reply.join().text("decision")).isEqualTo("commit");
+    }
+
+    @Test
+    void batchChecksTheReceiptsOfEachCommit() {
+        var reply = commitInBatch("\"1\";sum=\"0000000000000007\"");
+
+        execute("prepare", "prepared");
+        execute("abort", "done");
+
+        assertThat(reply.join().problem()).isEqualTo("409 transaction-aborted vote-refused");
+    }
+
+    /** Commits a held branch as the starter does: in a batch, and then alone if its vote is late. */
+    private CompletableFuture<Reply> commitInBatch(@Nullable String receipts) {
+        List<BranchRequest> held = List.of(new BranchRequest("1", participant, null, null, "i-1"));
+        return async(() -> {
+            CommitBatch batch = CommitBatch.of(List.of(new CommitBatch.Item(id, held, null, receipts)));
+            JsonValue result =
+                    send("POST", "/v1/commits", batch).body().path("answers").path(0);
+            Reply reply = new Reply(result.path("status").asInt(0), result.path("body"));
+            return reply.problem().equals("503 votes-pending")
+                    ? send(
+                            "POST",
+                            path + "/commit",
+                            new CommitRequest(null, held, "decision"),
+                            receipts == null ? Map.of() : Map.of("Concordat-Receipts", receipts))
+                    : reply;
+        });
     }
 
     @Test

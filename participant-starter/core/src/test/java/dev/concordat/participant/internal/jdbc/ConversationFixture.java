@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc;
 
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyString;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
@@ -137,6 +138,7 @@ public final class ConversationFixture implements ApplicationConnection {
         when(branch.describeSelfConflict()).thenReturn(Optional.empty());
         OpenBranch open = PostgresTestSupport.openBranch();
         when(branch.openBranch()).thenReturn(open);
+        doAnswer(call -> send("mark " + call.getArgument(1))).when(open).beginHeld(any(), any(), anyInt());
         when(open.failure())
                 .thenAnswer(call -> state == DriverView.State.FAILED
                         ? Optional.of(new SQLException(

@@ -142,20 +142,21 @@ class RoundTripsIT {
     }
 
     @Test
-    void conversationOutsideAPlainPoolAddsTwoRoundTripsPerCallAndOneForItsVote() throws Exception {
+    void conversationOutsideAPlainPoolReadsTheSchemaInEachCall() throws Exception {
         BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
         BranchScope.Binding binding = scope.bind();
         try {
-            // The schema; BEGIN with the name of the session; the insert. Then the schema; a savepoint; the insert.
+            // The schema, between BEGIN and COMMIT AND CHAIN, with the name of the session; the insert.
+            // Then the schema; a savepoint; the insert.
             for (String text : List.of("first", "second")) {
                 wire.reset();
                 insertOn(text.equals("first") ? pooled : another, text);
                 assertThat(wire.roundTrips())
                         .as("round trips of the %s call: %s", text, wire.texts())
-                        .isEqualTo(3);
+                        .isEqualTo(text.equals("first") ? 2 : 3);
                 assertThat(wire.statements())
                         .as("statements of the %s call: %s", text, wire.texts())
-                        .isEqualTo(text.equals("first") ? 4 : 3);
+                        .isEqualTo(text.equals("first") ? 5 : 3);
             }
         } finally {
             binding.close();

@@ -43,6 +43,7 @@ final class XaFixture implements AutoCloseable {
     final Database database;
     final HikariDataSource pool;
     final HikariDataSource phaseTwo;
+    final ParticipatingDatabase participating;
     final JdbcResource resource;
     final BranchEnlistment enlistment;
     final DataSource dataSource;
@@ -70,7 +71,7 @@ final class XaFixture implements AutoCloseable {
         plain.execute("create table if not exists note (text varchar(64) primary key, n int not null default 0)");
         DeferredCallbacks callbacks = JdbcDefaults.callbacks();
         Databases databases = new Databases();
-        ParticipatingDatabase participating = new ParticipatingDatabase(
+        this.participating = new ParticipatingDatabase(
                 "bank",
                 phaseTwo,
                 () -> {},

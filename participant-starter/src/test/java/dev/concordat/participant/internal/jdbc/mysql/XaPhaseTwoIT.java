@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import static dev.concordat.participant.internal.jdbc.PooledService.newKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

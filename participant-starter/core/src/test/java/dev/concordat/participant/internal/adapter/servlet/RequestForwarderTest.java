@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.servlet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -18,10 +19,12 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -37,13 +40,16 @@ class RequestForwarderTest {
 
     private final MockHttpServletRequest request = new MockHttpServletRequest("POST", "/write/b");
     private final MockHttpServletResponse response = new MockHttpServletResponse();
+    private CallParameters parameters = CallParameters.NONE;
+    private boolean holderIsAlive = true;
+    private int queries;
 
     /** The holder's handling of a connection. */
     private interface SocketHandler {
         void on(Socket connection) throws IOException;
     }
 
-    private static HolderLocator heldAt(@Nullable URI base) {
+    private HolderLocator heldAt(@Nullable URI base) {
         return new HolderLocator() {
             @Override
             public boolean mayHold() {
@@ -57,6 +63,12 @@ class RequestForwarderTest {
 
             @Override
             public Optional<Holder> findRemoteHolder(TransactionId transaction) {
+                queries++;
+                return holderIsAlive ? Optional.of(new Holder("i-7", base)) : Optional.empty();
+            }
+
+            @Override
+            public Optional<Holder> findListedHolder(HolderList list) {
                 return Optional.of(new Holder("i-7", base));
             }
         };
@@ -81,8 +93,7 @@ class RequestForwarderTest {
     }
 
     private boolean forward(@Nullable URI base) throws IOException {
-        return new RequestForwarder("i-8", heldAt(base))
-                .forwardOrReject(request, response, HEADER, CallParameters.NONE);
+        return new RequestForwarder("i-8", heldAt(base)).forwardOrReject(request, response, HEADER, parameters);
     }
 
     private static void write(Socket connection, String response) throws IOException {
@@ -143,5 +154,61 @@ class RequestForwarderTest {
         assertThat(new RequestForwarder("i-8", heldAt(null))
                         .forwardOrReject(request, response, plain, CallParameters.NONE))
                 .isFalse();
+    }
+
+    @Nested
+    class WithAListedHolder {
+
+        WithAListedHolder() {
+            parameters = new CallParameters(true, null, new HolderList(List.of("bank/i-7"), true));
+        }
+
+        @Test
+        void forwardsTheCallAndItsListWithoutAQuery() throws Exception {
+            String received = forwardTo(connection -> write(connection, "HTTP/1.1 204 No Content\r\n\r\n"));
+
+            assertThat(received).contains(";held-by=\"bank/i-7\";serial");
+            assertThat(response.getStatus()).isEqualTo(204);
+            assertThat(queries).isZero();
+        }
+
+        @Test
+        void stoppedHolderIsAnOverload() throws IOException {
+            holderIsAlive = false;
+
+            assertThat(forward(URI.create(ClosedPort.URL))).isTrue();
+
+            assertThat(response.getStatus()).isEqualTo(503);
+            assertThat(response.getContentAsString()).contains("overloaded", "has stopped");
+            assertThat(response.getHeader(BranchesHeader.NAME)).isEmpty();
+        }
+
+        @Test
+        void runningHolderThatIsUnreachableIsReported() throws IOException {
+            assertThat(forward(URI.create(ClosedPort.URL))).isTrue();
+
+            assertThat(response.getStatus()).isEqualTo(409);
+            assertThat(response.getContentAsString()).contains("held-elsewhere");
+        }
+
+        @Test
+        void databaseDecidesIfTheHolderHasNoUrl() throws IOException {
+            holderIsAlive = false;
+
+            assertThat(forward(null)).isFalse();
+            assertThat(queries).isOne();
+        }
+
+        /** A restarted instance may have the holder's URL. */
+        @Test
+        void databaseDecidesIfTheCallWasAlreadyForwarded() throws IOException {
+            holderIsAlive = false;
+            TransactionHeader forwarded = HEADER.passedOn("i-9", HEADER.timeLeft());
+
+            assertThat(new RequestForwarder("i-8", heldAt(URI.create(ClosedPort.URL)))
+                            .forwardOrReject(request, response, forwarded, parameters))
+                    .isFalse();
+            assertThat(queries).isOne();
+        }
     }
 }

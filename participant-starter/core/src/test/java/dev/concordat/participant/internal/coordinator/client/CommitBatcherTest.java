@@ -162,6 +162,34 @@ class CommitBatcherTest {
         assertThat(last().transactions()).hasSize(2 * CommitBatchPlan.MAX_IN_FLIGHT);
     }
 
+    /** Each of them may wait for a vote until its voting timeout. */
+    @Test
+    void commitsThatNeedVotesHaveNoLimitOnRequests() {
+        CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitBatchPlan.maxInFlight(true));
+        CommitBatchPlan.Item commit = mock();
+        when(commit.isAwaited()).thenReturn(true);
+
+        for (int i = 0; i < 3 * CommitBatchPlan.MAX_IN_FLIGHT; i++) {
+            plan.add(commit);
+            assertThat(plan.next(i * CommitBatchPlan.MAX_LINGER.toNanos())).hasSize(1);
+        }
+    }
+
+    @Test
+    void receiptsCountTowardsTheBodySize() {
+        occupy();
+        for (String transaction : List.of("first", "second")) {
+            CommitBatch.Item commit =
+                    new CommitBatch.Item(transaction, List.of(), null, "\"".repeat(Limits.MAX_BODY_BYTES / 4));
+            var unused = groups.submit(
+                    commit, new CommitBatcher.SingleRequest(1, TIMEOUT, () -> sent("alone", List.of(transaction))));
+        }
+
+        sent.get(0).response().complete(committed());
+
+        assertThat(sent.get(1).transactions()).containsExactly("first");
+    }
+
     @Test
     void batchIsLimitedToTheCountThatANodeAccepts() {
         occupy();
@@ -270,6 +298,65 @@ class CommitBatcherTest {
             now.addAndGet(CommitBatchPlan.BATCHING_BACKOFF.toNanos());
             submit(20, 25);
             assertThat(sent).hasSize(16);
+        }
+
+        private void respondWithPendingVotesOfTheSecond() {
+            group.response()
+                    .complete(responses(
+                            response("t4", 200, "{}"),
+                            response("t5", 503, "{\"type\":\"/concordat/problems/votes-pending\"}"),
+                            response("t6", 200, "{}")));
+        }
+
+        @Test
+        void commitWithPendingVotesIsSentAloneAndDelaysNoOther() {
+            respondWithPendingVotesOfTheSecond();
+
+            assertThat(replies).map(CompletableFuture::isDone).containsExactly(true, false, true);
+            assertThat(last().path()).isEqualTo("alone");
+            assertThat(last().transactions()).containsExactly("t5");
+
+            last().response().complete(committed());
+
+            assertThat(replies.get(1)).isCompletedWithValue(committed());
+        }
+
+        /** The single request may have decided, although the batch has not. */
+        @Test
+        void commitWithPendingVotesIsLostIfItsOwnRequestIs() {
+            respondWithPendingVotesOfTheSecond();
+
+            last().response().complete(new RequestResult.Lost("the node died"));
+
+            assertThat(replies.get(1).join()).isInstanceOf(RequestResult.Lost.class);
+        }
+
+        @Test
+        void cancelledCommitWithPendingVotesIsNotSentAgain() {
+            replies.get(1).cancel(true);
+
+            respondWithPendingVotesOfTheSecond();
+
+            assertThat(last()).isSameAs(group);
+        }
+
+        @Test
+        void cancellingACommitWithPendingVotesCancelsItsOwnRequest() {
+            respondWithPendingVotesOfTheSecond();
+
+            replies.get(1).cancel(true);
+
+            assertThat(last().response()).isCancelled();
+        }
+
+        @Test
+        void pendingVotesLeaveBatchingOn() {
+            respondWithPendingVotesOfTheSecond();
+            int earlier = sent.size();
+
+            submit(10, 20);
+
+            assertThat(sent).hasSize(earlier + CommitBatchPlan.MAX_UNBATCHED);
         }
 
         @Test

@@ -116,7 +116,7 @@ class ConversationLockTest {
 
     @Test
     void failedBeginLeavesNothingAndMayBeRetried() throws SQLException {
-        fixture.failing = "set local application_name";
+        fixture.failing = "mark";
         assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("1"))).isInstanceOf(SQLException.class);
         assertThat(fixture.held.holds(ConversationFixture.ID)).isFalse();
 

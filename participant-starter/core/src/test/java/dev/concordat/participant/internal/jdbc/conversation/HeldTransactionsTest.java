@@ -72,12 +72,7 @@ class HeldTransactionsTest {
         keep(ConversationFixture.call("1"));
         keep(ConversationFixture.call("2"));
 
-        assertThat(fixture.sent)
-                .containsExactly(
-                        "give away",
-                        "set local application_name = 'held " + ConversationFixture.ID + " i-1'",
-                        "give back",
-                        "savepoint concordat_1");
+        assertThat(fixture.sent).containsExactly("give away", "mark i-1", "give back", "savepoint concordat_1");
         assertThat(held.holds(ConversationFixture.ID)).isTrue();
         assertThat(held.holds(OTHER)).isFalse();
     }

@@ -3,6 +3,9 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
@@ -11,16 +14,23 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests locating the instance that holds a transaction. Database sessions name the instance, and the coordinators know
@@ -42,6 +52,7 @@ class JdbcHolderLocatorTest {
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
         when(resource.held()).thenReturn(held);
+        when(held.instance()).thenReturn("i-1");
         when(resource.findRemoteHolder(ID)).thenReturn(Optional.of("i-2"));
         when(dataSources.entries())
                 .thenReturn(List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class))));
@@ -108,5 +119,37 @@ class JdbcHolderLocatorTest {
     void onlyOnRequestModeHoldsWithoutTheCallersRequest() {
         assertThat(holders.mayHold()).isTrue();
         assertThat(holders(PrepareMode.ON_RETURN).mayHold()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', true, false",
+        "bank-eu/i-2, true, false",
+        "bank/i-1, false, false",
+        "'', false, true",
+        "bank/i-2, true, true",
+        "bank/i-1 bank/i-2, true, true"
+    })
+    void queriesTheDatabaseOnlyIfTheListAdmitsAnotherHolder(String entries, boolean serial, boolean queries) {
+        TransactionHeader call = new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2"));
+        HolderList list = new HolderList(List.of(entries.split(" ", -1)), serial);
+
+        assertThat(holders.findOtherHolder(call, new CallParameters(true, null, list))
+                        .isPresent())
+                .isEqualTo(queries);
+        verify(resource, times(queries ? 1 : 0)).findRemoteHolder(ID);
+    }
+
+    @Test
+    void listedHolderIsTheOnlyOtherInstanceOfThisParticipant() {
+        givenRegistered("i-2", "http://bank-2/concordat");
+
+        assertThat(holders.findListedHolder(new HolderList(List.of("stock/i-3", "bank/i-2"), false)))
+                .contains(new Holder("i-2", URI.create("http://bank-2")));
+        assertThat(holders.findListedHolder(new HolderList(List.of("bank/i-1"), true)))
+                .isEmpty();
+        assertThat(holders.findListedHolder(new HolderList(List.of("bank/i-2", "bank/i-3"), true)))
+                .isEmpty();
+        verify(resource, never()).findRemoteHolder(ID);
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
@@ -8,10 +9,12 @@ import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BrokenBarrierException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +28,7 @@ class PhaseTwoTest {
     private static final BranchKey ALSO_STUCK = new BranchKey(T, new BranchId("2.dstuck"));
     private static final BranchKey FINE = new BranchKey(T, new BranchId("3.dfine"));
 
+    private final List<BranchKey> executed = new CopyOnWriteArrayList<>();
     private final CountDownLatch release = new CountDownLatch(1);
     private final CyclicBarrier barrier = new CyclicBarrier(2);
 
@@ -32,7 +36,8 @@ class PhaseTwoTest {
     private final ResourceRouter resource = new StubResource() {
         @Override
         public OrderResult execute(Order order, BranchKey branch) {
-            if (lane(branch).equals("dstuck")) {
+            executed.add(branch);
+            if (branch.equals(STUCK) || branch.equals(ALSO_STUCK)) {
                 try {
                     release.await();
                 } catch (InterruptedException e) {
@@ -45,7 +50,7 @@ class PhaseTwoTest {
                     throw new IllegalStateException(e);
                 }
             }
-            return new OrderResult(CommitResult.DONE, null);
+            return new OrderResult(order == Order.PREPARE ? Vote.PREPARED : CommitResult.DONE, null);
         }
 
         @Override
@@ -82,5 +87,37 @@ class PhaseTwoTest {
                     .extracting(OrderResult::result)
                     .containsExactly(CommitResult.DONE, CommitResult.DONE);
         }
+    }
+
+    @Test
+    void repeatedPrepareWaitsForTheRunningOneWithoutAnotherThread() {
+        BranchKey inSameLane = new BranchKey(T, new BranchId("6.dstuck"));
+        try (PhaseTwo phaseTwo = new PhaseTwo(resource, 2, Duration.ofMinutes(1))) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(phaseTwo.execute(Order.PREPARE, List.of(STUCK), Duration.ZERO))
+                        .isEmpty();
+            }
+            await().until(() -> executed.contains(STUCK));
+
+            assertThat(phaseTwo.execute(Order.PREPARE, List.of(inSameLane))).containsOnlyKeys(inSameLane);
+            assertThat(executed).containsExactly(STUCK, inSameLane);
+
+            release.countDown();
+            assertThat(phaseTwo.execute(Order.PREPARE, List.of(STUCK)).values())
+                    .extracting(OrderResult::result)
+                    .containsExactly(Vote.PREPARED);
+        } finally {
+            release.countDown();
+        }
+    }
+
+    @Test
+    void prepareAfterAFinishedOneReachesTheResourceAgain() {
+        try (PhaseTwo phaseTwo = new PhaseTwo(resource, 1, Duration.ofMinutes(1))) {
+            phaseTwo.execute(Order.PREPARE, List.of(FINE));
+            phaseTwo.execute(Order.PREPARE, List.of(FINE));
+        }
+
+        assertThat(executed).containsExactly(FINE, FINE);
     }
 }

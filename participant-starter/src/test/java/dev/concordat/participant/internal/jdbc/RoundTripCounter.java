@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.jdbc.mysql;
+package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.verification.support.Database;
 import java.io.IOException;
@@ -9,23 +9,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A loopback proxy that counts round trips: one begins whenever the client sends after the server has. */
-final class RoundTripCounter implements AutoCloseable {
+public final class RoundTripCounter implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final AtomicInteger trips = new AtomicInteger();
     private final int target;
 
-    RoundTripCounter(int target) throws IOException {
+    public RoundTripCounter(int target) throws IOException {
         this.target = target;
         start(this::accept);
     }
 
-    Database before(Database database) {
+    public Database before(Database database) {
         String url = database.url().replaceFirst("//[^/]+/", "//127.0.0.1:" + listener.getLocalPort() + "/");
         return new Database(database.name(), url, database.user(), database.password());
     }
 
-    int during(Runnable work) {
+    public int during(Runnable work) {
         int before = trips.get();
         work.run();
         return trips.get() - before;

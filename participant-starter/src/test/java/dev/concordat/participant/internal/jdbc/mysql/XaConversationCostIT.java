@@ -1,0 +1,61 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.concordat.participant.internal.jdbc.ConversationCostContract;
+import dev.concordat.participant.internal.jdbc.RoundTripCounter;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.verification.support.MySqlServer;
+import java.io.IOException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+
+/** Counts the round trips of a conversation on MariaDB. */
+class XaConversationCostIT extends ConversationCostContract {
+
+    private final RoundTripCounter wire =
+            new RoundTripCounter(MySqlServer.shared().port());
+    private final XaFixture fixture =
+            new XaFixture(wire.before(MySqlServer.shared().createDatabase()));
+
+    XaConversationCostIT() throws IOException {}
+
+    @BeforeEach
+    void requireMariaDb() {
+        assumeTrue(MySqlServer.shared().isMariaDb(), "MySQL has no compound statements");
+    }
+
+    @AfterAll
+    void close() throws IOException {
+        fixture.close();
+        wire.close();
+    }
+
+    @Override
+    protected RoundTripCounter wire() {
+        return wire;
+    }
+
+    @Override
+    protected DataSource dataSource() {
+        return fixture.dataSource;
+    }
+
+    @Override
+    protected ParticipatingDatabase database() {
+        return fixture.participating;
+    }
+
+    /** The driver switches auto-commit off in each call, and on again after a later call and after the vote. */
+    @Override
+    protected Cost expected() {
+        return new Cost(4, 4, 2, 2);
+    }
+
+    /** The query needs the isolation level READ UNCOMMITTED. */
+    @Override
+    protected int holderQuery() {
+        return 3;
+    }
+}

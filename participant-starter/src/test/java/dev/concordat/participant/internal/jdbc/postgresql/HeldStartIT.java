@@ -1,0 +1,156 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.Vote;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the transaction that begins with the query for a session's profile, before it is certain to be held. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HeldStartIT {
+
+    private final Database database = PostgresServer.shared().createDatabase();
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
+
+    @AfterEach
+    void clear() {
+        fixture.resource().rollback(fixture.key("1"));
+        fixture.execute("delete from note");
+    }
+
+    /** Runs a local transaction as the first work of a new conversation. */
+    private void hold(Connection physical, JdbcFixture.Work work) throws SQLException {
+        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        try (BranchScope.Binding binding = scope.bind();
+                Connection connection = fixture.connect(new NonClosingConnection(physical))) {
+            JdbcFixture.local(connection, work);
+        }
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
+    }
+
+    private static String query(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            return row.getString(1);
+        }
+    }
+
+    private List<String> openSessions() {
+        return fixture.query("select application_name from pg_stat_activity"
+                + " where datname = current_database() and state like 'idle in transaction%'");
+    }
+
+    @Test
+    void snapshotBeginsWithTheApplicationsFirstStatement() throws SQLException {
+        try (Connection physical = database.connect()) {
+            physical.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            hold(physical, connection -> {
+                connection.createStatement().close();
+                assertThat(openSessions()).singleElement().asString().startsWith("held ");
+                fixture.execute("insert into note values ('before')");
+                assertThat(query(connection, "select count(*) from note")).isEqualTo("1");
+                fixture.execute("insert into note values ('after')");
+                assertThat(query(connection, "select count(*) from note")).isEqualTo("1");
+            });
+        }
+    }
+
+    @Test
+    void firstStatementMayChooseTheIsolationLevel() throws SQLException {
+        try (Connection physical = database.connect()) {
+            hold(physical, connection -> {
+                JdbcFixture.execute(connection, "set transaction isolation level serializable");
+                assertThat(query(connection, "show transaction_isolation")).isEqualTo("serializable");
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"autosave, always", "autosave, conservative", "preferQueryMode, simple"})
+    void workIsHeldWithTheDriverOption(String option, String value) throws SQLException {
+        Properties properties = new Properties();
+        properties.setProperty("user", database.user());
+        properties.setProperty("password", database.password());
+        properties.setProperty(option, value);
+        try (Connection physical = DriverManager.getConnection(database.url(), properties)) {
+            physical.setAutoCommit(false);
+            hold(physical, connection -> JdbcFixture.execute(connection, "insert into note values ('a')"));
+
+            assertThat(openSessions()).singleElement().asString().startsWith("held ");
+            assertThat(fixture.resource().vote(fixture.key("1")).vote()).isEqualTo(Vote.PREPARED);
+            assertThat(fixture.notes()).isEmpty();
+            fixture.resource().commit(fixture.key("1"));
+            assertThat(fixture.notes()).containsExactly("a");
+            assertThat(query(physical, "show application_name")).doesNotStartWith("held ");
+        }
+    }
+
+    /** A pool without auto-commit rolls back only after statements that it has seen. */
+    @Test
+    void refusedWorkLeavesNoTransactionOpen() throws SQLException {
+        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        scope.branches().seal();
+        try (Connection physical = database.connect()) {
+            physical.setAutoCommit(false);
+            try (BranchScope.Binding binding = scope.bind();
+                    Connection connection = fixture.connect(new NonClosingConnection(physical))) {
+                assertThatThrownBy(connection::createStatement).hasMessageContaining("already ended");
+            }
+
+            assertThat(fixture.query("select query from pg_stat_activity where datname = current_database()"))
+                    .as("the refusal came after the mark")
+                    .contains("ROLLBACK");
+            assertThat(openSessions()).isEmpty();
+        }
+    }
+
+    @Test
+    void workThatLosesTheRaceJoinsTheWinnerAndLeavesNoTransactionOpen() throws Exception {
+        try (Connection first = database.connect();
+                Connection second = database.connect()) {
+            for (int round = 0; round < 10; round++) {
+                BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+                CyclicBarrier start = new CyclicBarrier(2);
+                FutureTask<Boolean> other = new FutureTask<>(() -> insert(scope, second, start));
+                new Thread(other).start();
+                insert(scope, first, start);
+                other.get();
+
+                assertThat(openSessions()).hasSize(1);
+                fixture.resource().rollback(fixture.key("1"));
+            }
+        }
+    }
+
+    private boolean insert(BranchScope scope, Connection physical, CyclicBarrier start) throws Exception {
+        try (BranchScope.Binding binding = scope.bind();
+                Connection connection = fixture.connect(new NonClosingConnection(physical))) {
+            start.await();
+            JdbcFixture.local(
+                    connection, local -> JdbcFixture.execute(local, "insert into note values (gen_random_uuid())"));
+            return true;
+        }
+    }
+}
