@@ -2,6 +2,7 @@ package dev.concordat.coordinator.web.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,9 +12,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that the starter's interpretation of each coordinator problem matches the guarantee of that problem. */
 class ProblemContractTest {
 
-    /** No request that decides gets {@code cut-unavailable}. */
+    /** No request that decides gets {@code cut-unavailable}, and only a commit in a batch gets {@code votes-pending}. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CUT_UNAVAILABLE")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CUT_UNAVAILABLE", "VOTES_PENDING"})
     void exactlyTheProblemsWithRetryAfterMeanNothingWasDecided(Problem problem) {
         RequestResult reply = RequestResult.of(problem.status(), problem.type().toString(), "", "n1");
 
@@ -27,6 +30,15 @@ class ProblemContractTest {
 
         assertThat(reply instanceof RequestResult.Responded)
                 .isEqualTo(problem.status() < 500 && problem.status() != 429);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyVotesPendingMakesTheStarterSendACommitOfABatchAlone(Problem problem) {
+        RequestResult reply = CommitBatchPlan.resultFor(
+                "t", "t", problem.status(), problem.type().toString(), "");
+
+        assertThat(CommitBatchPlan.needsOwnRequest(reply)).isEqualTo(problem == Problem.VOTES_PENDING);
     }
 
     @Test
