@@ -234,6 +234,38 @@ public final class BranchEnlistment {
         }
     }
 
+    /** Whether a call of this scope has reached another instance of this service, which now holds work. Sends nothing. */
+    boolean hasCalledBackElsewhere(BranchScope scope) {
+        String self = scope.branches().participant().value();
+        return scope.branches().calls().wasAnyOpened()
+                && scope.branches().heldBranches().stream()
+                        .filter(branch -> branch.participant().equals(self))
+                        .anyMatch(branch -> databases.get().all().stream()
+                                .noneMatch(database ->
+                                        database.resource().held().instance().equals(branch.instance())));
+    }
+
+    /** Refuses a statement that would miss the writes of a call back, because another instance holds them. */
+    void refuseIfHeldElsewhere(BranchScope scope, TargetConnection target) throws SQLException {
+        if (databases.get().locate(target.current()) instanceof Location.Found found
+                && found.database()
+                        .resource()
+                        .findRemoteHolder(scope.transaction())
+                        .isPresent()) {
+            throw heldTwice(
+                    scope,
+                    "a call back has begun the transaction on another instance of "
+                            + settings.get().owner().participant()
+                            + ", so this one cannot see its writes. Write or lock a row before the call, so that calls"
+                            + " back reach this instance");
+        }
+    }
+
+    private static BranchRefusedException heldTwice(BranchScope scope, String detail) {
+        scope.branches().setGlobalRollbackOnly(new AbortCause("held-twice", detail));
+        return Guards.refuse(scope.transaction(), detail);
+    }
+
     /** Concurrent first calls can make two instances hold the transaction. A later call would see the writes of only one. */
     private void refuseIfHeldTwice(BranchScope scope, ParticipatingDatabase database) {
         if (scope.rules().joinsEveryStatement()
@@ -245,8 +277,7 @@ public final class BranchEnlistment {
                     + settings.get().owner().participant()
                     + ", so later work cannot see all its writes. Let one call to that service return before the"
                     + " concurrent ones start";
-            scope.branches().setGlobalRollbackOnly(new AbortCause("held-twice", detail));
-            throw Guards.refuse(scope.transaction(), detail);
+            throw heldTwice(scope, detail);
         }
     }
 

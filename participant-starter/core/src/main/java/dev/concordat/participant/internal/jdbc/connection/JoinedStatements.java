@@ -80,6 +80,9 @@ final class JoinedStatements {
         if (scope == null) {
             return NOT_JOINED;
         }
+        if (enlistment.hasCalledBackElsewhere(scope) && !isIndependent()) {
+            enlistment.refuseIfHeldElsewhere(scope, target);
+        }
         leaveReadOnlyBranch(scope);
         if (!isOutsideLocalTransaction()) {
             return NOT_JOINED;
@@ -106,6 +109,12 @@ final class JoinedStatements {
                 && enlistment.isHeld(scope, target)) {
             transaction.closeBranch();
         }
+    }
+
+    private boolean isIndependent() {
+        return transaction.isIndependent()
+                || detector.isIndependent()
+                || enlistment.independentPackages().isCaller();
     }
 
     private boolean isOutsideLocalTransaction() throws SQLException {

@@ -15,10 +15,12 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +99,52 @@ class JoinedStatementsTest {
         }
 
         assertThat(call.globalAbortCause()).map(AbortCause::reason).contains("held-twice");
+    }
+
+    @Test
+    void queryAbortsAfterACallBackHasWrittenAtAnotherInstance() {
+        recordCallBackTo("i-2");
+        server.returnValue("application_name like", "held " + ID.value() + " i-2");
+
+        assertThatThrownBy(() -> execute("select 1")).hasMessageContaining("a call back");
+
+        assertThat(fixture.registry.globalAbortCause()).map(AbortCause::reason).contains("held-twice");
+    }
+
+    @Test
+    void localTransactionAbortsAfterACallBackHasWrittenAtAnotherInstance() throws SQLException {
+        recordCallBackTo("i-2");
+        server.returnValue("application_name like", "held " + ID.value() + " i-2");
+
+        try (Connection local = fixture.connection()) {
+            assertThatThrownBy(() -> ScriptedJdbcFixture.update(local, INSERT)).hasMessageContaining("a call back");
+        }
+
+        assertThat(fixture.hasSent(INSERT)).isFalse();
+    }
+
+    @Test
+    void statementRunsIfTheCallBackHasWrittenInAnotherDatabase() throws SQLException {
+        recordCallBackTo("i-2");
+
+        execute(INSERT);
+
+        assertThat(fixture.registry.rollbackCause()).isEmpty();
+    }
+
+    @Test
+    void callBackToThisInstanceCostsNoQuery() throws SQLException {
+        recordCallBackTo(fixture.held.instance());
+
+        execute("select 1");
+
+        assertThat(fixture.hasSent("application_name like")).isFalse();
+    }
+
+    private void recordCallBackTo(String instance) {
+        BranchId call = fixture.registry.calls().open();
+        BranchesHeader.Entry held = BranchesHeader.Entry.held(call.child(1), JdbcFixture.OWNER.participant(), instance);
+        fixture.registry.calls().recordResponse(call, new BranchesHeader(List.of(held)));
     }
 
     @Test
