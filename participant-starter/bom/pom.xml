@@ -6,7 +6,7 @@
   <!-- No parent: importing this must not change the versions that an application's Spring Boot manages. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: BOM</name>
   <description>Versions of the Concordat artifacts that applications use</description>
@@ -58,7 +58,8 @@
 
   <build>
     <plugins>
-      <!-- Releases 0.1 to 0.4 had the version 0.1.0-SNAPSHOT. These two plugins install POMs that lead from it to this one. -->
+      <!-- These two plugins install POMs that lead from the earlier versions to this one. Releases 0.1 to 0.4 had the version
+           0.1.0-SNAPSHOT. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
@@ -71,24 +72,35 @@
               <target>
                 <macrodef name="relocate">
                   <attribute name="name"/>
+                  <attribute name="from"/>
                   <attribute name="template" default="jar"/>
                   <sequential>
-                    <copy file="src/relocations/@{template}.xml" tofile="target/@{name}.pom" overwrite="true">
+                    <copy file="src/relocations/@{template}.xml" tofile="target/@{name}-@{from}.pom" overwrite="true">
                       <filterset>
                         <filter token="artifact" value="concordat-@{name}"/>
+                        <filter token="old" value="@{from}"/>
                         <filter token="version" value="${project.version}"/>
                       </filterset>
                     </copy>
                   </sequential>
                 </macrodef>
-                <relocate name="spring-boot-starter"/>
-                <relocate name="spring-boot3-starter"/>
-                <relocate name="participant-core"/>
-                <relocate name="test"/>
-                <relocate name="outbox"/>
-                <relocate name="protocol"/>
-                <relocate name="db-migrations"/>
-                <relocate name="bom" template="bom"/>
+                <relocate name="spring-boot-starter" from="0.1.0-SNAPSHOT"/>
+                <relocate name="spring-boot3-starter" from="0.1.0-SNAPSHOT"/>
+                <relocate name="participant-core" from="0.1.0-SNAPSHOT"/>
+                <relocate name="test" from="0.1.0-SNAPSHOT"/>
+                <relocate name="outbox" from="0.1.0-SNAPSHOT"/>
+                <relocate name="protocol" from="0.1.0-SNAPSHOT"/>
+                <relocate name="db-migrations" from="0.1.0-SNAPSHOT"/>
+                <relocate name="bom" from="0.1.0-SNAPSHOT" template="bom"/>
+                <relocate name="spring-boot-starter" from="0.5.0"/>
+                <relocate name="spring-boot3-starter" from="0.5.0"/>
+                <relocate name="participant-core" from="0.5.0"/>
+                <relocate name="test" from="0.5.0"/>
+                <relocate name="outbox" from="0.5.0"/>
+                <relocate name="protocol" from="0.5.0"/>
+                <relocate name="db-migrations" from="0.5.0"/>
+                <relocate name="bom" from="0.5.0" template="bom"/>
+                <relocate name="version-check" from="0.5.0"/>
               </target>
             </configuration>
           </execution>
@@ -99,52 +111,157 @@
         <version>3.1.4</version>
         <executions>
           <execution>
-            <id>spring-boot-starter</id>
+            <id>spring-boot-starter-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/spring-boot-starter.pom</file><pomFile>target/spring-boot-starter.pom</pomFile></configuration>
+            <configuration>
+              <file>target/spring-boot-starter-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/spring-boot-starter-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>spring-boot3-starter</id>
+            <id>spring-boot3-starter-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/spring-boot3-starter.pom</file><pomFile>target/spring-boot3-starter.pom</pomFile></configuration>
+            <configuration>
+              <file>target/spring-boot3-starter-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/spring-boot3-starter-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>participant-core</id>
+            <id>participant-core-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/participant-core.pom</file><pomFile>target/participant-core.pom</pomFile></configuration>
+            <configuration>
+              <file>target/participant-core-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/participant-core-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>test</id>
+            <id>test-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/test.pom</file><pomFile>target/test.pom</pomFile></configuration>
+            <configuration>
+              <file>target/test-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/test-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>outbox</id>
+            <id>outbox-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/outbox.pom</file><pomFile>target/outbox.pom</pomFile></configuration>
+            <configuration>
+              <file>target/outbox-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/outbox-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>protocol</id>
+            <id>protocol-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/protocol.pom</file><pomFile>target/protocol.pom</pomFile></configuration>
+            <configuration>
+              <file>target/protocol-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/protocol-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>db-migrations</id>
+            <id>db-migrations-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/db-migrations.pom</file><pomFile>target/db-migrations.pom</pomFile></configuration>
+            <configuration>
+              <file>target/db-migrations-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/db-migrations-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
           </execution>
           <execution>
-            <id>bom</id>
+            <id>bom-0.1.0-SNAPSHOT</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
-            <configuration><file>target/bom.pom</file><pomFile>target/bom.pom</pomFile></configuration>
+            <configuration>
+              <file>target/bom-0.1.0-SNAPSHOT.pom</file>
+              <pomFile>target/bom-0.1.0-SNAPSHOT.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>spring-boot-starter-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/spring-boot-starter-0.5.0.pom</file>
+              <pomFile>target/spring-boot-starter-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>spring-boot3-starter-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/spring-boot3-starter-0.5.0.pom</file>
+              <pomFile>target/spring-boot3-starter-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>participant-core-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/participant-core-0.5.0.pom</file>
+              <pomFile>target/participant-core-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/test-0.5.0.pom</file>
+              <pomFile>target/test-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>outbox-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/outbox-0.5.0.pom</file>
+              <pomFile>target/outbox-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>protocol-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/protocol-0.5.0.pom</file>
+              <pomFile>target/protocol-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>db-migrations-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/db-migrations-0.5.0.pom</file>
+              <pomFile>target/db-migrations-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>bom-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/bom-0.5.0.pom</file>
+              <pomFile>target/bom-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>version-check-0.5.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/version-check-0.5.0.pom</file>
+              <pomFile>target/version-check-0.5.0.pom</pomFile>
+            </configuration>
           </execution>
         </executions>
       </plugin>

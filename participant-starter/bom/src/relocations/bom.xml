@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>@old@</version>
   <packaging>pom</packaging>
   <!-- Maven does not follow the relocation of an imported BOM. -->
   <dependencyManagement>

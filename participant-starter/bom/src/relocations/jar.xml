@@ -4,12 +4,12 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.concordat</groupId>
   <artifactId>@artifact@</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>@old@</version>
   <packaging>pom</packaging>
   <distributionManagement>
     <relocation>
       <version>@version@</version>
-      <message>Concordat's releases are numbered now. Change the version to @version@.</message>
+      <message>Concordat @version@ is installed in place of @old@. Change the version to @version@.</message>
     </relocation>
   </distributionManagement>
 </project>
