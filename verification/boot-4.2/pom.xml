@@ -276,24 +276,30 @@
   <profiles>
     <profile>
       <id>long</id>
-      <properties><unit.excluded></unit.excluded></properties>
+      <properties>
+        <unit.excluded></unit.excluded>
+        <tests.totals-only>false</tests.totals-only>
+      </properties>
     </profile>
     <profile>
       <id>exhaustive</id>
-      <properties><unit.excluded></unit.excluded></properties>
+      <properties>
+        <unit.excluded></unit.excluded>
+        <tests.totals-only>false</tests.totals-only>
+      </properties>
     </profile>
     <profile>
       <id>named-unit</id>
       <activation><property><name>test</name></property></activation>
-      <properties><unit.excluded></unit.excluded></properties>
+      <properties>
+        <unit.excluded></unit.excluded>
+        <tests.totals-only>false</tests.totals-only>
+      </properties>
     </profile>
     <profile>
       <id>lint</id>
       <properties>
         <format.phase>process-sources</format.phase>
-        <tests.totals-only>false</tests.totals-only>
-        <tests.totals-only>false</tests.totals-only>
-        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
   </profiles>
