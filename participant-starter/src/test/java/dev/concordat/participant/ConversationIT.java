@@ -572,6 +572,18 @@ class ConversationIT {
             order("abort");
         }
 
+        /** Code below the caller's starter has sent the header of one request with another, and dropped the first response. */
+        @Test
+        void requestThatReusesAHeaderIsForwardedToTheHolderAndRefused() throws Exception {
+            coordinator.respondWith(request -> participants(request, instance, bank.url("/concordat")));
+            withHolders(bank, "/write/dropped", "1", "");
+
+            withHolders(other, "/read", "1", "", ";method=\"PUT\"");
+
+            assertThat(order("prepare")).contains("\"result\":\"refused\"");
+            assertThat(sessions()).isEmpty();
+        }
+
         /** A proxy has repeated the first call, and returned the response of the instance that votes. */
         @Test
         void repeatedFirstCallCommitsOnlyTheReturnedExecution() throws Exception {
@@ -602,9 +614,14 @@ class ConversationIT {
 
         private HttpResponse<String> withHolders(RunningNotes target, String path, String branch, String holders)
                 throws Exception {
+            return withHolders(target, path, branch, holders, "");
+        }
+
+        private HttpResponse<String> withHolders(
+                RunningNotes target, String path, String branch, String holders, String more) throws Exception {
             HttpRequest plain = request(target.url(path), branch, TIME, true);
             String header = plain.headers().firstValue("Concordat-Transaction").orElseThrow()
-                    + ";rules=single-transaction;held-by=\"" + holders + "\";serial";
+                    + ";rules=single-transaction;held-by=\"" + holders + "\";serial" + more;
             return http.send(
                     HttpRequest.newBuilder(plain, (name, value) -> true)
                             .setHeader("Concordat-Transaction", header)

@@ -54,7 +54,7 @@ class HolderListTest {
     private OutgoingCall open(BranchScope scope) {
         OutgoingCall call =
                 calls.opener().open(scope, BoundTransaction.HOTEL, null).orElseThrow();
-        call.markBlocking();
+        call.markBlocking("POST");
         return call;
     }
 
@@ -69,6 +69,15 @@ class HolderListTest {
     @Test
     void firstCallHasAnEmptyList() {
         assertThat(open(initiator).header()).endsWith(";held-by=\"\";serial");
+    }
+
+    /** The first request may have begun the transaction at another instance, which the second must find. */
+    @Test
+    void listDoesNotApplyToAnotherRequestWithTheSameHeader() {
+        CallParameters sent = CallParameters.parse(open(initiator).header());
+
+        assertThat(sent.forRequest("POST").holderList()).isEqualTo(HolderList.EMPTY);
+        assertThat(sent.forRequest("GET").holderList()).isNull();
     }
 
     @Test

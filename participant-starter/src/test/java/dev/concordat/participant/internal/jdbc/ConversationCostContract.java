@@ -128,7 +128,7 @@ public abstract class ConversationCostContract {
         TransactionHeader header = new TransactionHeader(
                         key.transaction(), Duration.ofMinutes(1), new BranchId(Integer.toString(number)))
                 .withPrepare(PrepareMode.ON_REQUEST);
-        CallParameters parameters = new CallParameters(true, null, list);
+        CallParameters parameters = new CallParameters(true, null, list, null);
         return wire().during(() -> {
             assertThat(locator.findOtherHolder(header, parameters)).isEmpty();
             IncomingCall call = open(header, parameters);

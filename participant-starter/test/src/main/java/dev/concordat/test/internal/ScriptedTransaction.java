@@ -100,7 +100,7 @@ final class ScriptedTransaction implements CallerTransaction {
     }
 
     String format(TransactionHeader call) {
-        return new CallParameters(isSingleTransaction(), null, null).format(call);
+        return new CallParameters(isSingleTransaction(), null, null, null).format(call);
     }
 
     /** The caller is taken to have the application's setting. */

@@ -141,7 +141,7 @@ public final class FeignAdapter {
 
     private Response exchange(OutgoingCall call, Client client, Request request, Request.Options options)
             throws IOException {
-        call.markBlocking();
+        call.markBlocking(request.httpMethod().name());
         String header = honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header();
         Response response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {

@@ -98,7 +98,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
                 return openReadOnly(request, response);
             }
             TransactionHeader header = IncomingCalls.parse(value);
-            CallParameters parameters = CallParameters.parse(value);
+            CallParameters parameters = CallParameters.parse(value).forRequest(request.getMethod());
             if (forwarder.forwardOrReject(request, response, header, parameters)) {
                 return null;
             }

@@ -137,7 +137,7 @@ public final class SpringWebAdapter {
                     CopiedHeaders.of(calls, call.scope()).withAdapterHeader(Map.of(call.headerName(), marker));
             return exchange(call, marker, request, body, removingCopies(copies, request, execution));
         }
-        call.markBlocking();
+        call.markBlocking(request.getMethod().name());
         InterceptorChain chain =
                 InterceptorChain.below(facade, request, execution).orElse(null);
         if (chain == null) {

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param singleTransaction whether the callee must apply the rules of {@code concordat.single-transaction}
  * @param holders the connections that the transaction holds; null if the caller does not send them
  * @param holderList the instances that hold them; null if the caller may not know all of them
+ * @param method the HTTP method of the request for which the list was made; null if unknown
  */
 public record CallParameters(
         boolean singleTransaction,
         @Nullable Holders holders,
-        @Nullable HolderList holderList) {
+        @Nullable HolderList holderList,
+        @Nullable String method) {
 
-    public static final CallParameters NONE = new CallParameters(false, null, null);
+    public static final CallParameters NONE = new CallParameters(false, null, null, null);
 
     /** The response header with which a callee confirms the rules that it has applied. */
     public static final String RULES_HEADER = "Concordat-Rules";
@@ -29,6 +31,7 @@ public record CallParameters(
     public static final String SINGLE_TRANSACTION = "single-transaction";
 
     private static final String RULES = "rules";
+    private static final String METHOD = "method";
 
     /** Reads a field value that {@link TransactionHeader#parse} accepts. */
     public static CallParameters parse(String value) {
@@ -38,7 +41,18 @@ public record CallParameters(
         return new CallParameters(
                 SINGLE_TRANSACTION.equals(parameters.get(RULES)),
                 Holders.from(parameters),
-                HolderList.from(parameters));
+                HolderList.from(parameters),
+                parameters.get(METHOD) instanceof String method ? method : null);
+    }
+
+    /**
+     * Returns the parameters that apply to a request with this method. Code below the caller's starter may send the header with a
+     * further request, such as a GET that polls after a POST. The list then lacks the holder that the first one has reached.
+     */
+    public CallParameters forRequest(String requestMethod) {
+        return method == null || method.equals(requestMethod)
+                ? this
+                : new CallParameters(singleTransaction, holders, null, null);
     }
 
     /** Returns the field value of this header with these parameters. */
@@ -46,6 +60,7 @@ public record CallParameters(
         return header.format()
                 + (singleTransaction ? ";" + RULES + "=" + SINGLE_TRANSACTION : "")
                 + (holders == null ? "" : holders.format())
+                + (method == null ? "" : ";" + METHOD + "=" + StructuredField.quote(method))
                 + (holderList == null ? "" : holderList.format());
     }
 }

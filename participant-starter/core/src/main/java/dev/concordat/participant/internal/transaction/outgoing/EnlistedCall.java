@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.protocol.AbortHeader;
@@ -32,7 +33,10 @@ public final class EnlistedCall implements OutgoingCall {
     private final BranchScope scope;
     private final BranchId branch;
     private final URI address;
-    private volatile boolean blocking;
+
+    /** The method of the request, if the calling thread waits for it. */
+    private volatile @Nullable String blockingMethod;
+
     private boolean ended;
 
     /** The branch list of a successful response that has work. */
@@ -56,8 +60,8 @@ public final class EnlistedCall implements OutgoingCall {
     }
 
     @Override
-    public void markBlocking() {
-        blocking = true;
+    public void markBlocking(String method) {
+        blockingMethod = method;
     }
 
     @Override
@@ -71,10 +75,13 @@ public final class EnlistedCall implements OutgoingCall {
     }
 
     private CallParameters parameters() {
+        String method = blockingMethod;
+        HolderList list = scope.holders().list(method != null && !scope.tasks().wasAnySubmitted());
         return new CallParameters(
                 scope.rules().singleTransaction(),
                 scope.holders().forCall(branch),
-                scope.holders().list(blocking && !scope.tasks().wasAnySubmitted()));
+                list,
+                list != null && list.serial() ? method : null);
     }
 
     private TransactionHeader value() {

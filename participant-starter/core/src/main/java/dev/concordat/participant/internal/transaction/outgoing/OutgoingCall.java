@@ -49,8 +49,8 @@ public sealed interface OutgoingCall extends CallAttempt
         return isEnlisted() ? TransactionHeader.NAME : ReadOnlyHeader.NAME;
     }
 
-    /** Records, before the header is read, that the current thread does nothing else until the response arrives. */
-    default void markBlocking() {}
+    /** Records, before the header is read, that the current thread sends a request with this method and waits for its response. */
+    default void markBlocking(String method) {}
 
     /** Returns the header value for a client that may follow redirects automatically. */
     String header();

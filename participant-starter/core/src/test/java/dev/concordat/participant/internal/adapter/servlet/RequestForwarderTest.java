@@ -160,7 +160,7 @@ class RequestForwarderTest {
     class WithAListedHolder {
 
         WithAListedHolder() {
-            parameters = new CallParameters(true, null, new HolderList(List.of("bank/i-7"), true));
+            parameters = new CallParameters(true, null, new HolderList(List.of("bank/i-7"), true), null);
         }
 
         @Test

@@ -134,7 +134,7 @@ class JdbcHolderLocatorTest {
         TransactionHeader call = new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2"));
         HolderList list = new HolderList(List.of(entries.split(" ", -1)), serial);
 
-        assertThat(holders.findOtherHolder(call, new CallParameters(true, null, list))
+        assertThat(holders.findOtherHolder(call, new CallParameters(true, null, list, null))
                         .isPresent())
                 .isEqualTo(queries);
         verify(resource, times(queries ? 1 : 0)).findRemoteHolder(ID);
