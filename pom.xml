@@ -74,7 +74,10 @@
          accounts for an eighth of it. -->
     <!-- With only the C1 compiler, the default code cache is small, and the JVM runs repeated full GCs to free space in
          it. -->
-    <it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</it.jvm>
+    <it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${jvm.memory}</it.jvm>
+    <!-- Avoids a full GC each time that the loaded classes outgrow the metaspace, and most page faults. Only Linux has the last
+         option. -->
+    <jvm.memory>-XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</jvm.memory>
     <unit.jvm>${it.jvm}</unit.jvm>
     <!-- Number of JVMs that share a module's test classes. Use more than one if the tests mostly wait and share no
          state. Maven's own JVM scans the classes to distribute them, so this works only for modules compiled for Java
@@ -405,6 +408,11 @@
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
               <arg>-J-XX:-BytecodeVerificationRemote</arg>
+              <!-- As in jvm.memory. -->
+              <arg>-J-Xms768m</arg>
+              <arg>-J-XX:MetaspaceSize=256m</arg>
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -717,23 +725,6 @@
       </properties>
       <build>
         <defaultGoal>verify</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <!-- Fewer garbage collections and page faults. Only Linux has the last option. -->
-                <compilerArgs combine.children="append">
-                  <arg>-J-Xms768m</arg>
-                  <arg>-J-XX:MetaspaceSize=128m</arg>
-                  <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-                  <arg>-J-XX:+UseTransparentHugePages</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
     <!-- mvn -q -Dmaven.test.skip install: builds only the artifacts. -->

@@ -28,8 +28,12 @@ public record UnpackedJar(Path jar, List<String> options) {
      * JVM options for running many JVMs on a small machine, not for benchmarks. An AOT cache is valid only for the same
      * collector and JIT compilers.
      */
-    public static final List<String> SMALL_JVM_OPTIONS =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:+UseSerialGC", "-Xmx256m");
+    public static final List<String> SMALL_JVM_OPTIONS = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:ReservedCodeCacheSize=240m",
+            "-XX:MetaspaceSize=256m",
+            "-XX:+UseSerialGC",
+            "-Xmx256m");
 
     private static final String QUIET = "-Xlog:aot=off";
 
