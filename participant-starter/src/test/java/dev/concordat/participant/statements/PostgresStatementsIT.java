@@ -25,6 +25,13 @@ class PostgresStatementsIT {
     }
 
     @Nested
+    class LargeObjectsCases extends LargeObjectsContract {
+        LargeObjectsCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class RoutingCases extends RoutingContract {
         RoutingCases() {
             super(service);
