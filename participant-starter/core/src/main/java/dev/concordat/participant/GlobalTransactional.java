@@ -50,7 +50,8 @@ public @interface GlobalTransactional {
 
     /**
      * Whether the transaction may commit although a call got no usable response. That call's work is then aborted while
-     * the rest commits.
+     * the rest commits. A conversation, the default with {@code concordat.single-transaction}, still aborts if another call has
+     * left work in an open branch, because the lost call may have written there too.
      */
     boolean tolerateLostCalls() default false;
 
