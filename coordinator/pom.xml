@@ -231,6 +231,7 @@
       <resource>
         <directory>../docs</directory>
         <includes>
+          <include>capacity.md</include>
           <include>compatibility.md</include>
           <include>configuration.md</include>
           <include>console.md</include>
@@ -242,7 +243,9 @@
           <include>locks.md</include>
           <include>consistent-reads.md</include>
           <include>lra.md</include>
+          <include>managed-platforms.md</include>
           <include>metrics.md</include>
+          <include>mysql.md</include>
           <include>operations.md</include>
           <include>performance.md</include>
           <include>postgresql.md</include>
