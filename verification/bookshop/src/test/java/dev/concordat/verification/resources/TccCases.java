@@ -12,6 +12,7 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.feature.tcc.TccRuntime;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -281,6 +282,14 @@ abstract class TccCases {
         runtime.purge(Duration.ZERO);
 
         assertThat(admin.queryForList("select state from concordat_tcc" + of)).isEmpty();
+    }
+
+    /** A new purge at each tick would fill the heap, and read the table from its start every time. */
+    @Test
+    void backgroundPurgeIsCreatedOnce() {
+        TccRuntime runtime = service.getBean(TccRuntime.class);
+
+        eventually().during(Purge.TICK.multipliedBy(5)).until(runtime::purges, purges -> purges.size() == 1);
     }
 
     @Test

@@ -44,7 +44,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final Supplier<@Nullable ParticipantComponents> components;
     private final TccResources resources;
     private final Supplier<ContextlessWork> contextless;
-    private final Map<TccPurge, Purge<?>> purges = new ConcurrentHashMap<>();
+    private final Map<PurgeTarget, Purge<?>> purges = new ConcurrentHashMap<>();
     private final BackgroundWork background = new BackgroundWork(1);
 
     /**
@@ -64,6 +64,9 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             int laneSize,
             @Nullable Duration retention,
             List<ParticipantName> purged) {}
+
+    /** The records of one participant in one database. */
+    private record PurgeTarget(TccDatabase database, ParticipantName participant) {}
 
     /**
      * Creates a runtime without resources.
@@ -147,14 +150,15 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         tables().forEach(table -> newPurge(table, retention).finishPass());
     }
 
-    private List<TccPurge> tables() {
+    private List<PurgeTarget> tables() {
         List<ParticipantName> names = Objects.requireNonNull(components.get()).purged();
         return resources.all().stream()
-                .flatMap(resource -> names.stream().map(name -> new TccPurge(resource.database(), name)))
+                .flatMap(resource -> names.stream().map(name -> new PurgeTarget(resource.database(), name)))
                 .toList();
     }
 
-    private static Purge<?> newPurge(TccPurge table, Duration retention) {
+    private static Purge<?> newPurge(PurgeTarget target, Duration retention) {
+        TccPurge table = new TccPurge(target.database(), target.participant());
         return new Purge<>("concordat_tcc", "that of the TCC methods", table, retention, System::nanoTime);
     }
 
