@@ -1,7 +1,5 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
@@ -9,9 +7,8 @@ import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 
-/** Counts the round trips of a conversation on MariaDB. */
+/** Counts the round trips of a conversation on MariaDB or MySQL. */
 class XaConversationCostIT extends ConversationCostContract {
 
     private final RoundTripCounter wire =
@@ -20,11 +17,6 @@ class XaConversationCostIT extends ConversationCostContract {
             new XaFixture(wire.before(MySqlServer.shared().createDatabase()));
 
     XaConversationCostIT() throws IOException {}
-
-    @BeforeEach
-    void requireMariaDb() {
-        assumeTrue(MySqlServer.shared().isMariaDb(), "MySQL has no compound statements");
-    }
 
     @AfterAll
     void close() throws IOException {
@@ -47,10 +39,13 @@ class XaConversationCostIT extends ConversationCostContract {
         return fixture.participating;
     }
 
-    /** The driver switches auto-commit off in each call, and on again after a later call and after the vote. */
+    /**
+     * The driver switches auto-commit off in each call, and on again after a later call and after the vote. MySQL has no compound
+     * statements, so each statement is a round trip.
+     */
     @Override
     protected Cost expected() {
-        return new Cost(4, 4, 2, 2);
+        return MySqlServer.shared().isMariaDb() ? new Cost(4, 4, 2, 2) : new Cost(5, 5, 6, 2);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
