@@ -14,7 +14,6 @@
     <java.version>17</java.version>
     <!-- Each fork has its own PostgreSQL and application contexts. -->
     <it.forks>2</it.forks>
-    <unit.forks>2</unit.forks>
   </properties>
   <dependencies>
     <dependency>

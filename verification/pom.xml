@@ -42,6 +42,8 @@
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
         <module>stack</module>
+        <!-- The longest module starts first. -->
+        <module>bookshop</module>
         <module>e2e</module>
         <module>kit</module>
         <module>outbox</module>
@@ -51,7 +53,6 @@
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>
-        <module>bookshop</module>
         <module>discovery</module>
         <module>chaos</module>
         <module>soak</module>

@@ -13,7 +13,8 @@
   <description>The API and the implementation that the Spring Boot starters share</description>
   <properties>
     <java.version>17</java.version>
-    <unit.forks>2</unit.forks>
+    <!-- These tests wait for half of their time, and almost every other module waits for them. -->
+    <unit.forks>3</unit.forks>
   </properties>
   <dependencies>
     <dependency>

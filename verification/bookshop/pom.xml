@@ -213,6 +213,7 @@
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
+            <training.skip>${training.skip}</training.skip>
             <probe.seed>${probe.seed}</probe.seed>
             <probe.runs>${probe.runs}</probe.runs>
             <probe.first>${probe.first}</probe.first>
@@ -244,9 +245,18 @@
     <profile>
       <id>randomized</id>
       <properties>
+        <training.skip>false</training.skip>
         <probe.runs>5000</probe.runs>
         <probe.kills>20</probe.kills>
         <probe.kills.runs>5000</probe.kills.runs>
+      </properties>
+    </profile>
+    <!-- A named test may restart many coordinators. -->
+    <profile>
+      <id>named</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <training.skip>false</training.skip>
       </properties>
     </profile>
   </profiles>

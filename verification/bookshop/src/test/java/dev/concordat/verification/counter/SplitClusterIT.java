@@ -7,6 +7,7 @@ import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.net.URI;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -21,6 +22,7 @@ class SplitClusterIT {
     private final URI shared = SharedServers.shared().coordinator();
 
     @Test
+    @Tag("long")
     void startupFailsIfEachNodeIsAClusterOfItsOwn(@TempDir Path data) {
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess other = SharedServers.loneCoordinator("second-cluster", data, leash);

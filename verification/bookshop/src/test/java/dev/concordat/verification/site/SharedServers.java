@@ -59,8 +59,10 @@ public final class SharedServers {
 
     /** Returns the command for a quickly starting coordinator with the given arguments. */
     public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
-        UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("test.repository", "../.."))
-                .resolve("coordinator/target/concordat-coordinator.jar"));
+        Path built = Path.of(System.getProperty("test.repository", "../.."))
+                .resolve("coordinator/target/concordat-coordinator.jar");
+        // The regular build starts one coordinator, which takes less time than a training run.
+        UnpackedJar jar = Boolean.getBoolean("training.skip") ? UnpackedJar.unpacked(built) : UnpackedJar.of(built);
         List<String> options = Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, jar.options(), Host.jvmOptions())
                 .flatMap(List::stream)
                 .toList();
