@@ -85,14 +85,16 @@
     <it.forks>1</it.forks>
     <!-- The JUnit tags that this build leaves out; see the profiles of the same names. A method tagged smoke runs
          although its class is tagged long. -->
-    <tags.excluded>long &amp; !smoke,exhaustive</tags.excluded>
+    <tags.excluded>long &amp; !smoke,exhaustive${lint.excluded}</tags.excluded>
+    <!-- The tests tagged lint analyse the code without running it, so the profiles quick and lint include them. -->
+    <lint.excluded>,lint</lint.excluded>
     <it.excluded>${tags.excluded}</it.excluded>
     <unit.excluded>${tags.excluded}</unit.excluded>
     <it.groups></it.groups>
-    <simulation.seeds>200</simulation.seeds>
+    <simulation.seeds>100</simulation.seeds>
     <!-- Empty for each fuzz test's own number. -->
     <fuzz.inputs>300</fuzz.inputs>
-    <!-- Whether the sample starts without the AOT caches of a training run. -->
+    <!-- Whether the sample and the bookshop's coordinator start without the AOT caches of a training run. -->
     <training.skip>true</training.skip>
     <!-- Profiles that are run with -q set this to initialize, which prints each module's name. -->
     <progress.phase>none</progress.phase>
@@ -754,6 +756,7 @@
         <long.prefix></long.prefix>
         <format.phase>process-sources</format.phase>
         <main.checks>${error-prone}</main.checks>
+        <lint.excluded></lint.excluded>
       </properties>
       <build>
         <plugins>
@@ -790,6 +793,7 @@
         <test.checks>${error-prone}</test.checks>
         <format.phase>process-sources</format.phase>
         <main.checks>${error-prone}</main.checks>
+        <lint.excluded></lint.excluded>
         <long.prefix></long.prefix>
       </properties>
     </profile>

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.dao.DataAccessException;
@@ -185,6 +186,7 @@ class InitiatorIT {
     }
 
     @Test
+    @Tag("long")
     void proxyRejectionLeavesTheOutcomeUnknown() {
         coordinator.respondWith(StubCoordinator::proxying);
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands of the packaged jar as a user types them. */
@@ -54,6 +55,7 @@ class CommandsIT {
     }
 
     @Test
+    @Tag("long")
     void reportsAnErrorInOneLine() throws IOException, InterruptedException {
         assertThat(run("statsu"))
                 .satisfies(commandResult -> assertThat(commandResult.code()).isEqualTo(1))

@@ -151,6 +151,7 @@ class DeadlockIT {
     }
 
     @Test
+    @Tag("long")
     void slowQueueForOneRowHasNoVictim() throws Exception {
         assertNoVictim(8, 24);
     }

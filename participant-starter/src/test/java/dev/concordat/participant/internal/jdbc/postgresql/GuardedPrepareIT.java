@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -193,6 +194,7 @@ class GuardedPrepareIT {
     }
 
     @Test
+    @Tag("long")
     void abortsAndPreparesThatRaceNeverLeaveAnOrphan() throws Exception {
         ExecutorService pool = Executors.newFixedThreadPool(2);
         try {
