@@ -1,10 +1,6 @@
 package dev.concordat.verification.stack;
 
 import dev.concordat.verification.support.Database;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +28,11 @@ public final class BankLedgers {
         long total = 0;
         long initial = 0;
         for (Database bank : banks) {
-            query(bank, "select transaction_id, amount_cents from ledger_entry", row -> legs.computeIfAbsent(
-                            row.getString(1), id -> new ArrayList<>())
-                    .add(row.getLong(2)));
-            query(bank, WRONG_BALANCES, row -> wrongBalances.add(bank.name() + "/" + row.getInt(1)));
+            Queries.forEachRow(
+                    bank, "select transaction_id, amount_cents from ledger_entry", row -> legs.computeIfAbsent(
+                                    row.getString(1), id -> new ArrayList<>())
+                            .add(row.getLong(2)));
+            Queries.forEachRow(bank, WRONG_BALANCES, row -> wrongBalances.add(bank.name() + "/" + row.getInt(1)));
             total += number(bank, "select sum(balance_cents) from account");
             initial += number(bank, "select sum(initial_cents) from account");
         }
@@ -50,13 +47,13 @@ public final class BankLedgers {
             if (Commands.isMariaDb(database)) {
                 // The list covers the whole server. An XID ends with its participant's name.
                 String participant = ":" + database.name().replace('_', '-');
-                query(database, "xa recover", row -> {
+                Queries.forEachRow(database, "xa recover", row -> {
                     if (row.getString("data").endsWith(participant)) {
                         found.add(database.name() + ": " + row.getString("data"));
                     }
                 });
             } else {
-                query(database, PREPARED, row -> found.add(row.getString(1)));
+                Queries.forEachRow(database, PREPARED, row -> found.add(row.getString(1)));
             }
         }
         return found;
@@ -84,7 +81,7 @@ public final class BankLedgers {
         Map<String, Long> balances = new TreeMap<>();
         for (Database bank : banks) {
             String name = bank.name().replace('_', '-') + "/";
-            query(
+            Queries.forEachRow(
                     bank,
                     "select id, " + column + " from account",
                     row -> balances.put(name + row.getInt(1), row.getLong(2)));
@@ -95,7 +92,7 @@ public final class BankLedgers {
     /** Returns the transactions that the transfer service has recorded as completed transfers. */
     public Set<String> recorded() {
         Set<String> found = new TreeSet<>();
-        query(transfer, "select transaction_id from transfer", row -> found.add(row.getString(1)));
+        Queries.forEachRow(transfer, "select transaction_id from transfer", row -> found.add(row.getString(1)));
         return found;
     }
 
@@ -120,24 +117,7 @@ public final class BankLedgers {
 
     private static long number(Database database, String sql) {
         List<Long> found = new ArrayList<>();
-        query(database, sql, row -> found.add(row.getLong(1)));
+        Queries.forEachRow(database, sql, row -> found.add(row.getLong(1)));
         return found.getFirst();
-    }
-
-    private static void query(Database database, String sql, RowReader reader) {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-                reader.read(rows);
-            }
-        } catch (SQLException e) {
-            throw new IllegalStateException("cannot read " + database.name(), e);
-        }
-    }
-
-    /** Processes one row. */
-    private interface RowReader {
-        void read(ResultSet row) throws SQLException;
     }
 }
