@@ -2,11 +2,17 @@ package dev.concordat.protocol.internal;
 
 import java.util.HexFormat;
 
-/** The branch qualifier of XA transactions in MySQL and MariaDB. The format is durable: it must never change. */
+/** The names of XA transactions in MySQL and MariaDB. The format is durable: it must never change. */
 public final class XaNames {
 
     /** How every branch qualifier begins. */
     public static final String PREFIX = "concordat:";
+
+    /**
+     * The format id of every branch: "Conc" in ASCII. MySQL's crash recovery loses prepared transactions whose format ids differ.
+     * Starters up to 0.6 read the id as a timeout in milliseconds, here 13 days, so they never report such a branch as expired.
+     */
+    public static final int FORMAT_ID = 0x436F6E63;
 
     private static final int HASH_BYTES = 8;
     private static final int NAME_LENGTH = 21;

@@ -7,6 +7,7 @@ import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.internal.XaNames;
+import dev.concordat.protocol.internal.XaTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -106,7 +107,7 @@ final class MySqlReader implements ProductReader {
 
     private Optional<PreparedBranch> branch(Connection connection, String database, Xid xid) throws SQLException {
         String[] key = xid.gtrid().split(":", 2);
-        String sql = "select participant, coordinator, database(), " + ageMillis()
+        String sql = "select participant, coordinator, database(), " + ageMillis() + ", " + XaTimeouts.STORED_CODE
                 + " from concordat_fence where transaction_id = ? and branch = ?";
         Queries.RowMapper<Optional<PreparedBranch>> ifOwn = Queries.validating("concordat_fence", database, row -> {
             if (!XaNames.qualifier(row.getString(1), row.getString(3), row.getString(2))
@@ -117,7 +118,7 @@ final class MySqlReader implements ProductReader {
                     database,
                     row.getString(2),
                     BranchName.of(key[0], key[1], row.getString(1)),
-                    Duration.ofMillis(xid.format()),
+                    XaTimeouts.decode(xid.format(), row.getInt(5)),
                     Duration.ofMillis(row.getLong(4)),
                     List.of(),
                     null,

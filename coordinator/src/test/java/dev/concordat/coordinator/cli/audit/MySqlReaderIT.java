@@ -9,6 +9,7 @@ import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.XaNames;
+import dev.concordat.protocol.internal.XaTimeouts;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
@@ -24,7 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests reading a real MariaDB or MySQL server, under the URLs of both drivers. */
 class MySqlReaderIT {
@@ -60,8 +61,8 @@ class MySqlReaderIT {
     }
 
     private static String row(String branch, String kind) {
-        return "insert into concordat_fence values ('%s', '%s', 'bank', '%s', 'main', utc_timestamp(6) - interval 5 minute)"
-                .formatted(ID, branch, kind);
+        return "insert into concordat_fence values ('%s', '%s', 'bank', '%s', 'main', %s - interval 5 minute)"
+                .formatted(ID, branch, kind, XaTimeouts.createdAt(Duration.ofSeconds(45)));
     }
 
     private static DatabaseReader reader(Database target) {
@@ -75,9 +76,9 @@ class MySqlReaderIT {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void readsTheFenceAndOnlyItsOwnPreparedBranches(MySqlDriver driver) {
-        String xid = "'%s:3','%s',30000".formatted(ID, XaNames.qualifier("bank", database.name(), "main"));
+    @CsvSource({"MARIADB, 30000, 30", "MYSQL, 1131376227, 45"})
+    void readsTheFenceAndOnlyItsOwnPreparedBranches(MySqlDriver driver, int formatId, int timeoutSeconds) {
+        String xid = "'%s:3','%s',%d".formatted(ID, XaNames.qualifier("bank", database.name(), "main"), formatId);
         String prepare = (MySqlServer.shared().isMariaDb() ? "set statement pseudo_slave_mode = 1 for " : "")
                 + "xa prepare " + xid;
         run(
@@ -100,7 +101,7 @@ class MySqlReaderIT {
                 .isBetween(Instant.now().minus(HOUR.dividedBy(2)), Instant.now().minusSeconds(299));
         assertThat(reading.prepared()).singleElement().satisfies(branch -> {
             assertThat(branch.cluster()).isEqualTo("main");
-            assertThat(branch.timeout()).hasSeconds(30);
+            assertThat(branch.timeout()).hasSeconds(timeoutSeconds);
             assertThat(branch.age()).isBetween(Duration.ofMinutes(5), HOUR.dividedBy(2));
         });
         assertThat(reader(neighbour).readRecent(HOUR).prepared()).isEmpty();

@@ -9,6 +9,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.transaction.branch.Gid;
@@ -36,13 +37,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests how prepared branches are found, finished and purged, with each driver. */
 @ParameterizedClass
 @EnumSource(MySqlDriver.class)
 @Timeout(120)
+@ExtendWith(OutputCaptureExtension.class)
 class XaPhaseTwoIT {
 
     private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();
@@ -74,7 +79,7 @@ class XaPhaseTwoIT {
             assertThat(other.notes()).isEmpty();
             assertThat(other.resource.inDoubt()).singleElement().satisfies(found -> {
                 assertThat(found.branch()).isEqualTo(prepared);
-                assertThat(found.timeout()).isPositive().isLessThanOrEqualTo(Duration.ofMinutes(1));
+                assertThat(found.timeout()).isBetween(Duration.ofSeconds(30), Duration.ofMinutes(1));
                 assertThat(found.age()).isPositive().isLessThan(found.timeout());
             });
             assertThat(other.send(Order.PREPARE, prepared)).isEqualTo(Vote.PREPARED);
@@ -86,10 +91,42 @@ class XaPhaseTwoIT {
     }
 
     @Test
+    void everyBranchHasTheSameFormatId() {
+        BranchKey prepared = fixture.prepare("a");
+
+        assertThat(fixture.plain.query("xa recover", (row, n) -> row.getLong("formatID") + " " + row.getString("data")))
+                .anyMatch(name -> name.startsWith("1131376227 " + prepared.transaction()));
+    }
+
+    @Test
+    void branchOfAReleasedStarterKeepsItsTimeoutAndIsCommitted(CapturedOutput output) throws SQLException {
+        boolean mariaDb = MySqlServer.shared().isMariaDb();
+        XaStatements released = new XaStatements(
+                mariaDb,
+                Xid.of(new Gid(XaFixture.OWNER, key, Duration.ofMillis(29_987)), fixture.database.name()),
+                List.of());
+        try (Connection connection = fixture.database.connect()) {
+            released.start(connection, List.of(), List.of("insert into note (text) values ('a')"));
+            released.end(
+                    connection,
+                    List.of(new FenceTable(FenceTable.NAME).insertWork(XaFixture.OWNER, key)),
+                    false,
+                    released.prepareCommand());
+        }
+
+        new MySqlDialect().checks(fixture.phaseTwo).check(XaFixture.OWNER);
+
+        assertThat(output.getAll().contains("another format id")).isNotEqualTo(mariaDb);
+        assertThat(fixture.resource.inDoubt()).singleElement().satisfies(found -> assertThat(found.timeout())
+                .hasMillis(29_987));
+        assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("a");
+    }
+
+    @Test
     void branchThatWasRolledBackByHandIsAHazard() {
         BranchKey prepared = fixture.prepare("a");
-        Gid gid = new Gid(
-                XaFixture.OWNER, prepared, fixture.resource.inDoubt().get(0).timeout());
+        Gid gid = new Gid(XaFixture.OWNER, prepared, Xid.GID_TIMEOUT);
         fixture.plain.execute(
                 "xa rollback " + Xid.of(gid, fixture.database.name()).sql());
 

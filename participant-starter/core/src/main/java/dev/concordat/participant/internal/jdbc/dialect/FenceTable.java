@@ -28,7 +28,14 @@ public record FenceTable(String name) {
         return insert(owner, key, "work");
     }
 
-    /** Like {@link #insertWork}, with parameters for {@link #bind}. */
+    /** Like {@link #insertWork(Gid.Owner, BranchKey)}, with an SQL expression for the row's time. */
+    public String insertWork(Gid.Owner owner, BranchKey key, String createdAt) {
+        return "insert into " + name()
+                + " (transaction_id, branch, participant, kind, coordinator, created_at) values ("
+                + values(owner, key, "work") + ", " + createdAt + ")";
+    }
+
+    /** Like {@link #insertWork(Gid.Owner, BranchKey)}, with parameters for {@link #bind}. */
     public String parameterizedInsertWork() {
         return "insert into " + name()
                 + " (transaction_id, branch, participant, kind, coordinator) values (?, ?, ?, 'work', ?)";
@@ -48,9 +55,13 @@ public record FenceTable(String name) {
     }
 
     private String insert(Gid.Owner owner, BranchKey key, String kind) {
-        return "insert into " + name() + " (transaction_id, branch, participant, kind, coordinator) values ('"
-                + key.transaction() + "', '" + key.branch() + "', '" + owner.participant() + "', '" + kind + "', '"
-                + owner.clusterOf(key) + "')";
+        return "insert into " + name() + " (transaction_id, branch, participant, kind, coordinator) values ("
+                + values(owner, key, kind) + ")";
+    }
+
+    private static String values(Gid.Owner owner, BranchKey key, String kind) {
+        return "'" + key.transaction() + "', '" + key.branch() + "', '" + owner.participant() + "', '" + kind + "', '"
+                + owner.clusterOf(key) + "'";
     }
 
     /** Returns a query for the kind of a branch's row, with one column and at most one row. */

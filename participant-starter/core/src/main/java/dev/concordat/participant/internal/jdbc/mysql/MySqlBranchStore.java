@@ -51,8 +51,7 @@ final class MySqlBranchStore implements BranchStore {
     @Override
     public List<PreparedBranch> inDoubt(Gid.Owner owner) {
         return xaRecover.list(owner).owned().stream()
-                .map(branch -> new PreparedBranch(
-                        branch.gid().key(), branch.age(), branch.gid().timeout()))
+                .map(branch -> new PreparedBranch(branch.gid().key(), branch.age(), branch.timeout()))
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.protocol.internal.XaNames;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,7 @@ final class MySqlChecks implements DatabaseChecks {
 
     private final MySqlDatabase database;
     private final XaRecover xaRecover;
+    private final AtomicBoolean warnedOfFormat = new AtomicBoolean();
 
     MySqlChecks(MySqlDatabase database) {
         this.database = database;
@@ -90,6 +93,7 @@ final class MySqlChecks implements DatabaseChecks {
             return new DatabaseStatus(DatabaseStatus.UNLIMITED, List.of(), List.of(missingFence()), 0);
         }
         XaRecover.Listing listing = xaRecover.list(owner);
+        warnOfOtherFormat(listing);
         List<String> names = Stream.concat(
                         listing.owned().stream().map(branch -> branch.gid().format()),
                         listing.others().stream().map(Xid::toString))
@@ -97,6 +101,21 @@ final class MySqlChecks implements DatabaseChecks {
         long oldest =
                 listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
         return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, List.of(), oldest);
+    }
+
+    private void warnOfOtherFormat(XaRecover.Listing listing) {
+        Stream.concat(
+                        listing.owned().stream().map(branch -> Xid.of(branch.gid(), database.schema())),
+                        listing.others().stream())
+                .filter(xid -> xid.format() != XaNames.FORMAT_ID)
+                .findFirst()
+                .filter(xid -> !database.isMariaDb() && !warnedOfFormat.getAndSet(true))
+                .ifPresent(xid -> LOG.warn(
+                        "The MySQL server has XA transactions with another format id, so its crash recovery can lose prepared"
+                                + " branches. Upgrade every service on this server whose starter is 0.6 or older, and move other"
+                                + " XA users to another server, database={}, formatId={}",
+                        database.schema(),
+                        xid.format()));
     }
 
     private boolean hasFence() {

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.protocol.internal.XaTimeouts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -41,7 +42,6 @@ final class XaBranch implements OpenBranch {
     private final XaRecover xaRecover;
     private final MySqlConversation conversation;
     private final TemporaryTables temporaryTables;
-    private final Duration timeout;
     private final XaStatements xa;
     private final boolean readOnly;
     private final boolean strict = ScopePolicy.isStrictScope();
@@ -72,13 +72,11 @@ final class XaBranch implements OpenBranch {
         this.xaRecover = xaRecover;
         this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
         this.temporaryTables = new TemporaryTables(database);
-        Xid xid = Xid.of(new Gid(start.owner(), key, start.timeLeft()), database.schema());
-        this.timeout = Duration.ofMillis(Math.max(1, xid.format()));
         this.lockTimeoutSeconds = LockTimeouts.seconds(start.lockTimeout());
         this.resetsLockTimeout = database.isMariaDb() && lockTimeoutSeconds > 0;
         this.xa = new XaStatements(
                 database.isMariaDb(),
-                new Xid(xid.gtrid(), xid.bqual(), timeout.toMillis()),
+                Xid.of(new Gid(start.owner(), key, Xid.GID_TIMEOUT), database.schema()),
                 resetsLockTimeout ? List.of(LockTimeouts.reset(lockTimeoutSeconds)) : List.of());
         this.readOnly = start.readOnly() || start.session().standby();
     }
@@ -259,10 +257,10 @@ final class XaBranch implements OpenBranch {
     @Override
     public void onEnd() {}
 
-    /** The timeout is part of the name, which was fixed at the start. */
+    /** The gid must map to the XA name, so the real timeout is in the fence row. */
     @Override
     public Duration timeout(Duration timeLeft) {
-        return timeout;
+        return Xid.GID_TIMEOUT;
     }
 
     @Override
@@ -303,7 +301,7 @@ final class XaBranch implements OpenBranch {
             throws SQLException {
         List<String> writes = new ArrayList<>();
         conversation.unmark().ifPresent(writes::add);
-        writes.add(database.fence().insertWork(start.owner(), fenceKey));
+        writes.add(database.fence().insertWork(start.owner(), fenceKey, XaTimeouts.createdAt(start.timeLeft())));
         try {
             send(
                     command,

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.internal.XaTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.springframework.dao.DataAccessException;
 
 /**
  * Reads the server's prepared transactions. {@code XA RECOVER} lists those of all schemas and users, with nothing but
- * their names. The age and the cluster of a branch come from its uncommitted fence row. Thread-safe.
+ * their names. The age, the timeout and the cluster of a branch come from its uncommitted fence row. Thread-safe.
  */
 final class XaRecover {
 
@@ -31,7 +32,7 @@ final class XaRecover {
     }
 
     /** A prepared branch of this participant in this schema. */
-    record Branch(Gid gid, Duration age) {}
+    record Branch(Gid gid, Duration age, Duration timeout) {}
 
     /**
      * All prepared transactions of the server.
@@ -40,7 +41,7 @@ final class XaRecover {
      */
     record Listing(List<Branch> owned, List<Xid> others) {}
 
-    private record Row(String gtrid, String participant, String cluster, Duration age) {}
+    private record Row(String gtrid, String participant, String cluster, Duration age, int timeoutCode) {}
 
     List<Xid> all() {
         return database.jdbc().query("xa recover", (row, number) -> {
@@ -87,11 +88,13 @@ final class XaRecover {
         List<Branch> owned = new ArrayList<>();
         List<Xid> others = new ArrayList<>();
         for (Xid xid : all) {
-            Row row = rows.getOrDefault(xid.gtrid(), new Row(xid.gtrid(), participant, owner.cluster(), Duration.ZERO));
+            Row row = rows.getOrDefault(
+                    xid.gtrid(), new Row(xid.gtrid(), participant, owner.cluster(), Duration.ZERO, 0));
             Optional<Gid> gid = xid.bqual().startsWith(prefix)
                     ? xid.gid(owner, row.cluster(), database.schema())
                     : Optional.empty();
-            gid.ifPresentOrElse(found -> owned.add(new Branch(found, row.age())), () -> others.add(xid));
+            Duration timeout = XaTimeouts.decode(xid.format(), row.timeoutCode());
+            gid.ifPresentOrElse(found -> owned.add(new Branch(found, row.age(), timeout)), () -> others.add(xid));
         }
         owned.sort(Comparator.comparing(Branch::age).reversed());
         return new Listing(owned, others);
@@ -122,11 +125,16 @@ final class XaRecover {
             return List.of();
         }
         String sql = "select concat(transaction_id, ':', branch), participant, coordinator,"
-                + " greatest(0, timestampdiff(microsecond, created_at, utc_timestamp(6))) div 1000 from "
+                + " greatest(0, timestampdiff(microsecond, created_at, utc_timestamp(6))) div 1000, "
+                + XaTimeouts.STORED_CODE + " from "
                 + database.fence().name() + " where transaction_id in ('" + transactions + "')";
         return database.queryUncommitted(
                 sql,
                 (row, number) -> new Row(
-                        row.getString(1), row.getString(2), row.getString(3), Duration.ofMillis(row.getLong(4))));
+                        row.getString(1),
+                        row.getString(2),
+                        row.getString(3),
+                        Duration.ofMillis(row.getLong(4)),
+                        row.getInt(5)));
     }
 }

@@ -15,11 +15,13 @@ import java.util.Optional;
  * @param gtrid {@code transaction:branch}
  * @param bqual {@code concordat:}, a hash of participant and schema, a hash of the cluster id, a colon, and for
  *     operators the start of the participant's name
- * @param format the timeout in milliseconds. The server ignores it when it checks that a name is unique
+ * @param format {@link XaNames#FORMAT_ID}, or the timeout in milliseconds if a starter up to 0.6 has prepared the branch. The
+ *     branch's {@link Gid} has it in place of the timeout. The server ignores it when it checks that a name is unique
  */
 record Xid(String gtrid, String bqual, long format) {
 
-    private static final Duration MAX_TIMEOUT = Duration.ofMillis(Integer.MAX_VALUE);
+    /** What the gid of a new branch has in place of its timeout. */
+    static final Duration GID_TIMEOUT = Duration.ofMillis(XaNames.FORMAT_ID);
 
     static Xid of(Gid gid, String schema) {
 
@@ -27,7 +29,7 @@ record Xid(String gtrid, String bqual, long format) {
                 gid.key().transaction() + ":" + gid.key().branch(),
                 XaNames.qualifier(
                         gid.owner().participant().value(), schema, gid.owner().clusterOf(gid.key())),
-                Math.min(gid.timeout().toMillis(), MAX_TIMEOUT.toMillis()));
+                gid.timeout().toMillis());
     }
 
     /** Returns how the bqual of this participant's branches in this schema begins, for all clusters. */

@@ -26,12 +26,11 @@ class XidTest {
     void longestNamesFitTheServersLimits() {
         Gid.Owner owner = new Gid.Owner("c".repeat(53), new ParticipantName("p".repeat(63)));
 
-        Xid xid = Xid.of(
-                new Gid(owner, KEY.withBranch(new BranchId("b".repeat(32))), Duration.ofDays(100)), "s".repeat(64));
+        Xid xid = Xid.of(new Gid(owner, KEY.withBranch(new BranchId("b".repeat(32))), Xid.GID_TIMEOUT), "s".repeat(64));
 
         assertThat(xid.gtrid()).hasSizeLessThanOrEqualTo(64);
         assertThat(xid.bqual()).hasSize(64);
-        assertThat(xid.format()).isEqualTo(Integer.MAX_VALUE);
+        assertThat(xid.format()).isEqualTo(1_131_376_227);
     }
 
     @Test
