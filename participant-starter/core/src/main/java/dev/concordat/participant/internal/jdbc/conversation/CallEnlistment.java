@@ -87,8 +87,8 @@ final class CallEnlistment implements HeldEnlistment {
         held.leave(this, Outcome.KEPT);
         OnePhaseCommit.of(scope).ifPresent(state -> held.transaction().allowOnePhase(state));
         VoteOutcome result = held.vote();
-        if (HeldTransactions.STOPPED.equals(result.detail())) {
-            scope.branches().setRollbackOnly(AbortReason.PARTICIPANT_UNREACHABLE.wireName(), HeldTransactions.STOPPED);
+        if (held.conversation().isStopped()) {
+            scope.branches().setRollbackOnly(AbortReason.PARTICIPANT_UNREACHABLE.wireName(), HeldState.Stopped.REASON);
         }
         boolean hasCalls = held.conversation().hasIncomingCalls();
         return new VoteResult(held.key().branch(), result.vote(), result.detail(), hasCalls);

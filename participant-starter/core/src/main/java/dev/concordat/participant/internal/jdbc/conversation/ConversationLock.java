@@ -35,25 +35,26 @@ final class ConversationLock {
     private final Deque<HeldWork> activeWork = new ArrayDeque<>();
     private final Set<BranchId> writingCalls = new HashSet<>();
     private int nestedCommitCount;
-    private volatile boolean closed;
-
-    /** Set if the transaction ended without losing any work, so the next call may begin a new one. */
-    private volatile boolean restartable;
+    private volatile HeldState state = new HeldState.Open();
 
     ConversationLock(BranchTransaction transaction) {
         this.transaction = transaction;
     }
 
     boolean hasEnded() {
-        return closed;
+        return state instanceof HeldState.Ended;
     }
 
     boolean isRestartable() {
-        return restartable;
+        return state instanceof HeldState.Abandoned;
+    }
+
+    boolean isStopped() {
+        return state instanceof HeldState.Stopped;
     }
 
     void checkOpen() {
-        if (closed) {
+        if (hasEnded()) {
             throw refusal();
         }
     }
@@ -63,8 +64,8 @@ final class ConversationLock {
     }
 
     BranchRefusedException refusal(String reason) {
-        if (reason.equals(HeldTransactions.STOPPED)) {
-            return BranchRefusedException.overloaded(transaction.key().transaction(), reason, null);
+        if (isStopped()) {
+            return BranchRefusedException.overloaded(transaction.key().transaction(), HeldState.Stopped.REASON, null);
         }
         return new BranchRefusedException(
                 transaction.key().transaction(),
@@ -200,7 +201,9 @@ final class ConversationLock {
     VoteAction requestVote() {
         return locked(() -> {
             VoteAction action = conversation.requestVote();
-            closed = true;
+            if (!hasEnded()) {
+                state = new HeldState.Voted();
+            }
             changed.signalAll();
             return action;
         });
@@ -226,11 +229,12 @@ final class ConversationLock {
     }
 
     /** Refuses all further work; returns true if the caller must roll back the transaction. */
-    boolean end(String reason, boolean noWorkLost) {
+    boolean end(HeldState.Ended end) {
         return locked(() -> {
-            boolean wasOpen = conversation.end(reason);
-            restartable |= wasOpen && noWorkLost;
-            closed = true;
+            boolean wasOpen = conversation.end(end.reason());
+            if (wasOpen) {
+                state = end;
+            }
             changed.signalAll();
             return wasOpen;
         });

@@ -277,7 +277,7 @@ final class HeldTransaction {
             VoteOutcome result = execute(action);
             Vote vote = result.vote();
             conversationLock.recordVote(vote);
-            manager.onEnd(this, vote, deferred(), "it has voted already");
+            manager.onEnd(this, vote, deferred(), new HeldState.Voted());
             return result;
         } finally {
             voteLock.unlock();
@@ -312,10 +312,19 @@ final class HeldTransaction {
         abort(reason, !savepoints.hasBegun());
     }
 
-    private void abort(String reason, boolean restartable) {
-        if (conversationLock.end(reason, restartable)) {
+    private void abort(String reason, boolean noWorkLost) {
+        end(noWorkLost ? new HeldState.Abandoned(reason) : new HeldState.Aborted(reason));
+    }
+
+    /** Like {@link #abort(String)}, because the instance is shutting down. */
+    void stop() {
+        end(new HeldState.Stopped());
+    }
+
+    private void end(HeldState.Ended end) {
+        if (conversationLock.end(end)) {
             heldConnection.rollBack();
-            manager.onEnd(this, null, deferred(), conversationLock.isRestartable() ? null : reason);
+            manager.onEnd(this, null, deferred(), end);
         }
     }
 

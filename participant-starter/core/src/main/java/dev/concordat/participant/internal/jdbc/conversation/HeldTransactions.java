@@ -47,9 +47,6 @@ public final class HeldTransactions implements AutoCloseable {
     private static final LocalWork NOT_BEGUN = new LocalWork("", true);
     private static final Duration NEVER = Duration.ofDays(10_000);
 
-    /** The reason why a shutdown ends a held transaction. Unlike the others, it is transient. */
-    static final String STOPPED = "the instance that held it has stopped";
-
     private final String instance;
     private final String sessionMark;
     private final HeldAdmission admission;
@@ -58,7 +55,7 @@ public final class HeldTransactions implements AutoCloseable {
     private final Set<HeldTransaction> open = new LinkedHashSet<>();
     private final ExpiringCache<BranchKey, CastVote> votes =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
-    private final ExpiringCache<TransactionId, String> endReasons =
+    private final ExpiringCache<TransactionId, HeldState.Ended> endReasons =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final Map<HeldTransaction, Place> places = new ConcurrentHashMap<>();
     private final Set<BranchKey> stopped = ConcurrentHashMap.newKeySet();
@@ -267,13 +264,13 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     private void requireNotEnded(TransactionId transaction) {
-        Optional<String> reason = endReasons.get(transaction);
-        if (reason.filter(STOPPED::equals).isPresent()) {
-            throw BranchRefusedException.overloaded(transaction, STOPPED, null);
+        HeldState.Ended end = endReasons.get(transaction).orElse(null);
+        if (end instanceof HeldState.Stopped) {
+            throw BranchRefusedException.overloaded(transaction, end.reason(), null);
         }
-        if (reason.isPresent()) {
+        if (end != null) {
             throw new BranchRefusedException(
-                    transaction, "its held transaction on this instance has ended: " + reason.get());
+                    transaction, "its held transaction on this instance has ended: " + end.reason());
         }
     }
 
@@ -294,17 +291,14 @@ public final class HeldTransactions implements AutoCloseable {
                 this, branchTransaction, new HeldConnection(branchTransaction, connection, session), scope.timeLeft());
     }
 
-    /**
-     * Unregisters an ended transaction. {@code refusalReason} is the reason for refusing later calls; null if no work was
-     * lost and they may begin a new one.
-     */
-    void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, @Nullable String refusalReason) {
+    /** Unregisters an ended transaction. Later calls are refused, unless it was abandoned. */
+    void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, HeldState.Ended end) {
         held.cancelTimer();
         // Record the result first: a thread that no longer finds the transaction must find its result.
-        if (refusalReason != null) {
-            endReasons.put(held.key().transaction(), refusalReason);
+        if (!(end instanceof HeldState.Abandoned)) {
+            endReasons.put(held.key().transaction(), end);
         }
-        if (STOPPED.equals(refusalReason)) {
+        if (end instanceof HeldState.Stopped) {
             stopped.add(held.key());
         }
         if (vote != null && vote != Vote.REFUSED) {
@@ -325,7 +319,7 @@ public final class HeldTransactions implements AutoCloseable {
                 held.key().transaction(),
                 held.key().branch(),
                 vote,
-                refusalReason);
+                end.reason());
     }
 
     private synchronized Optional<HeldTransaction> find(BranchKey key) {
@@ -341,7 +335,7 @@ public final class HeldTransactions implements AutoCloseable {
     public Optional<VoteOutcome> vote(BranchKey key) {
         if (stopped.contains(key)) {
             // A refusal would look permanent. Without a vote, the coordinators find the instance gone.
-            throw new IllegalStateException("no vote is given, because " + STOPPED);
+            throw new IllegalStateException("no vote is given, because " + HeldState.Stopped.REASON);
         }
         Optional<HeldTransaction> held = find(key);
         return held.isPresent()
@@ -390,7 +384,7 @@ public final class HeldTransactions implements AutoCloseable {
                     unfinished.size(),
                     unfinished);
         }
-        unfinished.forEach(held -> held.abort(STOPPED));
+        unfinished.forEach(HeldTransaction::stop);
     }
 
     /** Accepts new transactions again, after a stop that was not followed by a shutdown. */
@@ -401,7 +395,7 @@ public final class HeldTransactions implements AutoCloseable {
 
     @Override
     public void close() {
-        all().forEach(held -> held.abort(STOPPED));
+        all().forEach(HeldTransaction::stop);
         scheduler.shutdownNow();
     }
 }
