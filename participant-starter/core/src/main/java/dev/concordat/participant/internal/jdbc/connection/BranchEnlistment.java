@@ -5,13 +5,14 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.detection.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
-import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection.Work;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
@@ -31,7 +32,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -69,6 +69,10 @@ public final class BranchEnlistment {
                 new BranchEnlistment(settings, databases, callbacks, outsideWrites, independentPackages);
         copy.beginsHeld = false;
         return copy;
+    }
+
+    boolean beginsHeld() {
+        return beginsHeld;
     }
 
     /** Returns empty if the DataSource bean routes to several databases, or has the same one as another bean. */
@@ -132,28 +136,6 @@ public final class BranchEnlistment {
                         .anyMatch(database -> database.resource().held().holds(scope.transaction()));
     }
 
-    /** Whether the connection's statements would join a transaction that this instance holds for the scope. */
-    boolean isHeld(BranchScope scope, TargetConnection target) throws SQLException {
-        return holds(scope)
-                && (rejoins(scope, target) != null
-                        || (databases.get().locate(target.current()) instanceof Location.Found found
-                                && found.database().resource().held().holds(scope.transaction(), target)));
-    }
-
-    /** Returns where the connection has joined a transaction that is still held. That needs no physical connection. */
-    private static Location.@Nullable Found rejoins(BranchScope scope, TargetConnection target) throws SQLException {
-        Location.Found earlier = target.route().location();
-        return earlier != null && earlier.database().resource().held().holds(scope.transaction(), target)
-                ? earlier
-                : null;
-    }
-
-    /** Whether a write on the connection could become a branch, or be refused with the reason why it cannot. */
-    boolean canWrite(TargetConnection target) throws SQLException {
-        return !target.isDeclaredReadOnly()
-                && !(databases.get().locate(target.current()) instanceof Location.Found found && found.isReplica());
-    }
-
     /** Logs a statement outside a local transaction that cannot see a write that its transaction has prepared. */
     void warnIfPrepared(BranchScope scope, Connection connection) throws SQLException {
         if (databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database))
@@ -180,34 +162,12 @@ public final class BranchEnlistment {
         return databases.get().dialects().metadata(connection);
     }
 
-    /** Opens a branch on the application's connection, unless it joins a held transaction, which has its own. */
-    LocalBranch newBranch(BranchScope scope, TargetConnection target) throws SQLException {
-        try {
-            return open(scope, target);
-        } catch (BranchRefusedException refused) {
-            scope.branches().local().recordRefusedEnlistment();
-            throw refused;
-        }
-    }
-
-    private LocalBranch open(BranchScope scope, TargetConnection target) throws SQLException {
-        if (scope.timeLeft().isZero()) {
-            throw Guards.refuse(scope.transaction(), "it has timed out");
-        }
-        Location.Found earlier = rejoins(scope, target);
-        Location.Found location = earlier == null ? locate(scope, target) : earlier;
-        String refusal = location.database().admission().refusal(scope);
-        if (refusal != null) {
-            throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
-        }
-        warnIfPrepared(scope, location.database());
-        refuseIfHeldTwice(scope, location.database());
-        HeldTransactions held = location.database().resource().held();
-        boolean readOnly = target.isDeclaredReadOnly();
-        boolean joinsHeld = mayHold(scope) && held.holds(scope.transaction(), target);
-        boolean cannotWrite = readOnly || location.mayOnlyRead();
-        // A read-only transaction with no earlier held work to read does not need to hold a connection.
-        if (!joinsHeld && !target.isSingleStatement() && (cannotWrite || !beginsHeld || !mayHold(scope))) {
+    /** Opens a branch on the application's connection. */
+    EarlyPrepareBranch beginEarly(BranchScope scope, Work<Location> database, TargetConnection target)
+            throws SQLException {
+        return recordingRefusal(scope, () -> {
+            Location.Found location = admit(scope, database);
+            boolean cannotWrite = target.isDeclaredReadOnly() || location.mayOnlyRead();
             SlotAllocator.Slot slot = cannotWrite ? SlotAllocator.noSlot() : claimSlot(scope, location);
             try {
                 return EarlyPrepareBranch.begin(
@@ -218,19 +178,53 @@ public final class BranchEnlistment {
             } finally {
                 slot.releaseIfUnassigned();
             }
+        });
+    }
+
+    /** Begins work in the held transaction, which takes over the application's connection if it is new. */
+    HeldWork beginHeld(BranchScope scope, Work<Location> database, TargetConnection target) throws SQLException {
+        return recordingRefusal(scope, () -> awaitPlaceAndBegin(scope, admit(scope, database), target));
+    }
+
+    private static <T> T recordingRefusal(BranchScope scope, Work<T> enlist) throws SQLException {
+        try {
+            return enlist.run();
+        } catch (BranchRefusedException refused) {
+            scope.branches().local().recordRefusedEnlistment();
+            throw refused;
         }
+    }
+
+    /** Returns the database if it accepts new work of the scope. */
+    private Location.Found admit(BranchScope scope, Work<Location> database) throws SQLException {
+        if (scope.timeLeft().isZero()) {
+            throw Guards.refuse(scope.transaction(), "it has timed out");
+        }
+        Location.Found location = requireFound(scope, database.run());
+        String refusal = location.database().admission().refusal(scope);
+        if (refusal != null) {
+            throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
+        }
+        warnIfPrepared(scope, location.database());
+        refuseIfHeldTwice(scope, location);
+        return location;
+    }
+
+    private HeldWork awaitPlaceAndBegin(BranchScope scope, Location.Found location, TargetConnection target)
+            throws SQLException {
+        HeldTransactions held = location.held();
         Place free = held.tryTakePlace(scope).orElse(null);
         if (free == null && target.isReplaceable()) {
             try (Place place = PlaceWaits.withoutConnection(scope, held, target)) {
-                Location.Found replacement = locate(scope, target);
+                Location.Found replacement = requireFound(scope, locate(target));
                 if (!replacement.database().equals(location.database())) {
                     throw PlaceWaits.rerouted(scope);
                 }
-                return beginHeld(scope, replacement, target);
+                return beginInPlace(scope, replacement, target);
             }
         }
         try (Place place = free == null ? held.awaitPlace(scope, true) : free) {
-            return beginHeld(scope, location, target);
+            return beginInPlace(scope, location, target);
         }
     }
 
@@ -246,19 +240,13 @@ public final class BranchEnlistment {
     }
 
     /** Refuses a statement that would miss the writes of a call back, because another instance holds them. */
-    void refuseIfHeldElsewhere(BranchScope scope, TargetConnection target) throws SQLException {
-        if (databases.get().locate(target.current()) instanceof Location.Found found
-                && found.database()
-                        .resource()
-                        .findRemoteHolder(scope.transaction())
-                        .isPresent()) {
-            throw heldTwice(
-                    scope,
-                    "a call back has begun the transaction on another instance of "
-                            + settings.get().owner().participant()
-                            + ", so this one cannot see its writes. Write or lock a row before the call, so that calls"
-                            + " back reach this instance");
-        }
+    BranchRefusedException heldElsewhere(BranchScope scope) {
+        return heldTwice(
+                scope,
+                "a call back has begun the transaction on another instance of "
+                        + settings.get().owner().participant()
+                        + ", so this one cannot see its writes. Write or lock a row before the call, so that calls"
+                        + " back reach this instance");
     }
 
     private static BranchRefusedException heldTwice(BranchScope scope, String detail) {
@@ -267,12 +255,12 @@ public final class BranchEnlistment {
     }
 
     /** Concurrent first calls can make two instances hold the transaction. A later call would see the writes of only one. */
-    private void refuseIfHeldTwice(BranchScope scope, ParticipatingDatabase database) {
+    private void refuseIfHeldTwice(BranchScope scope, Location.Found location) {
         if (scope.rules().joinsEveryStatement()
                 && scope.enlistments().isEmpty()
                 && holds(scope)
-                && !isListedAsOnlyHolder(scope, database)
-                && database.resource().findRemoteHolder(scope.transaction()).isPresent()) {
+                && !isListedAsOnlyHolder(scope, location.database())
+                && location.isHeldElsewhere(scope.transaction())) {
             String detail = "concurrent calls began the transaction on two instances of "
                     + settings.get().owner().participant()
                     + ", so later work cannot see all its writes. Let one call to that service return before the"
@@ -290,13 +278,13 @@ public final class BranchEnlistment {
     }
 
     /** Requires a place, so that a transaction that waits for one has no slot. */
-    private LocalBranch beginHeld(BranchScope scope, Location.Found location, TargetConnection target)
+    private HeldWork beginInPlace(BranchScope scope, Location.Found location, TargetConnection target)
             throws SQLException {
-        HeldTransactions held = location.database().resource().held();
+        HeldTransactions held = location.held();
         SlotAllocator.Slot slot =
                 held.holds(scope.transaction(), target) ? SlotAllocator.noSlot() : claimSlot(scope, location);
         try {
-            LocalBranch work = held.begin(
+            HeldWork work = held.begin(
                     scope,
                     location.tag(),
                     target,
@@ -346,13 +334,14 @@ public final class BranchEnlistment {
                         scope.timeLeft());
     }
 
-    /**
-     * Finds the connection's database. Refuses a branch that phase two could not finish, because it would stay prepared
-     * regardless of the decision.
-     */
-    private Location.Found locate(BranchScope scope, TargetConnection target) throws SQLException {
+    /** Finds the database of the physical connection. */
+    Location locate(TargetConnection target) throws SQLException {
         target.requireSameRoute();
-        Location location = databases.get().locate(target.current());
+        return databases.get().locate(target.current());
+    }
+
+    /** Refuses a branch that phase two could not finish, because it would stay prepared regardless of the decision. */
+    private static Location.Found requireFound(BranchScope scope, Location location) {
         if (location instanceof Location.Found found) {
             return found;
         }

@@ -3,34 +3,29 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection.Work;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The current local transaction of one {@link EnlistingConnection}: enlists it as a branch at its first operation, and
- * ends that branch on commit, rollback or close.
- */
+/** Keeps the {@link ConnectionState} of one {@link EnlistingConnection}, and begins and ends its branches. */
 final class ConnectionTransaction {
-
-    /** Represents a query that the driver sends implicitly. */
-    private static final String ANY_QUERY = "select 1";
 
     private final BranchEnlistment enlistment;
     private final SessionGuard guard;
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
-    private final IndependentTransactionDetector detector;
     private final SnapshotTransaction snapshot;
-    private @Nullable LocalBranch branch;
-    private boolean independent;
+    private ConnectionState state = ConnectionState.Unenlisted.INITIAL;
     private boolean commitFailed;
 
     ConnectionTransaction(
@@ -44,125 +39,85 @@ final class ConnectionTransaction {
         this.target = target;
         this.unenlisted = unenlisted;
         this.snapshot = new SnapshotTransaction(enlistment, guard, detector);
-        this.detector = detector;
     }
 
     SnapshotTransaction snapshot() {
         return snapshot;
     }
 
+    ConnectionState state() {
+        return state;
+    }
+
     /** Returns the open branch, or null if the local transaction is not enlisted. */
     @Nullable
     LocalBranch branch() {
-        return branch;
+        return state.branch();
     }
 
     boolean isIndependent() {
-        return independent;
+        return state instanceof ConnectionState.Independent;
     }
 
     private Connection connection() {
         return target.current();
     }
 
-    /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
-    void beforeOperation(@Nullable String sql) throws SQLException {
-        target.onUse();
-        if (branch == null && snapshot.beforeOperation(sql)) {
-            return;
+    void beginIndependent(boolean readOnly) throws SQLException {
+        state = new ConnectionState.Independent(state.unenlisted());
+        if (readOnly) {
+            guard.enableForTransaction(true);
         }
-        if (sql != null && !(branch instanceof HeldWork)) {
-            target.recordStatement(sql);
+    }
+
+    LocalBranch beginEarly(BranchScope scope, Work<Location> location) throws SQLException {
+        EarlyPrepareBranch branch = enlistment.beginEarly(scope, location, target);
+        state = new ConnectionState.Early(branch, state.unenlisted());
+        return branch;
+    }
+
+    /** Begins work in the held transaction, and switches to its connection. */
+    HeldWork beginHeld(BranchScope scope, Work<Location> location) throws SQLException {
+        HeldWork work = enlistment.beginHeld(scope, location, target);
+        guard.switchTo(work.borrowed(), new Attachment.Held());
+        state = new ConnectionState.Held(work, state.unenlisted());
+        return work;
+    }
+
+    /** Like {@link #beginHeld}, until {@link #endStatement}. */
+    HeldWork beginStatement(BranchScope scope, Work<Location> location) throws SQLException {
+        if (!connection().getAutoCommit()) {
+            state = new ConnectionState.Unenlisted(false, scope);
         }
-        Optional<BranchScope> scope = BranchScope.current();
-        if (branch == null
-                && sql != null
-                && scope.isPresent()
-                && enlistment.mayHold(scope.get())
-                && guard.rules().traits(sql).setsSessionState()) {
-            target.route().markSessionModified();
+        guard.disable();
+        target.beginSingleStatement();
+        try {
+            return beginHeld(scope, location);
+        } catch (SQLException | RuntimeException e) {
+            target.endSingleStatement();
+            throw e;
         }
-        LocalBranch current = branch;
-        if (current != null) {
-            requireSameSession(current);
-            if (current.hasEnded()) {
-                branch = null;
-                throw current.onEndedExternally();
+    }
+
+    void endStatement(HeldWork work) throws SQLException {
+        try {
+            if (work.equals(branch())) {
+                end(work::endStatement);
+            } else {
+                target.switchToLazyConnection();
             }
-            if (scope.isEmpty() || scope.get() != current.scope()) {
-                throw Refusals.foreignStatement(current.key());
-            }
-            current.inspectSql(sql);
-        } else if (scope.isEmpty() || independent) {
-            unenlisted.applyWritePolicy();
-        } else if (connection().getAutoCommit()) {
-            unenlisted.guardAutoCommit(scope.get(), sql);
-        } else {
-            begin(scope.get(), sql);
+        } finally {
+            target.endSingleStatement();
         }
     }
 
-    /** Enlists early in a conversation, because the statement must be created on the connection of the held transaction. */
-    void beforeCreateStatement() throws SQLException {
-        if (branch == null) {
-            Optional<BranchScope> scope = BranchScope.current();
-            if (scope.isPresent()
-                    && enlistment.mayHold(scope.get())
-                    && !connection().getAutoCommit()) {
-                beforeOperation(null);
-            }
+    /** Fails if the branch has lost its session or its local transaction. */
+    void requireIntact(LocalBranch current) throws SQLException {
+        requireSameSession(current);
+        if (current.hasEnded()) {
+            state = state.unenlisted();
+            throw current.onEndedExternally();
         }
-    }
-
-    void beforeImplicitBegin() throws SQLException {
-        if (branch == null
-                && !snapshot.beforeImplicitBegin()
-                && BranchScope.current().isPresent()
-                && !connection().getAutoCommit()
-                && guard.driver().beginsExplicitly()) {
-            beforeOperation(ANY_QUERY);
-        }
-    }
-
-    /** Sets up the branch or the read-only guard now, because further work may bypass this wrapper. */
-    void onUnwrap() throws SQLException {
-        target.markUnwrapped();
-        snapshot.markUnwrapped();
-        beforeOperation(null);
-        if (branch instanceof HeldWork) {
-            throw Refusals.unwrapInConversation(branch.key().transaction());
-        }
-        if (branch != null) {
-            branch.openBranch().onUnwrap();
-        }
-    }
-
-    private void begin(BranchScope scope, @Nullable String sql) throws SQLException {
-        if (detector.isIndependent()) {
-            independent = true;
-            if (detector.refusesWrites()) {
-                guard.enableForTransaction(true);
-            }
-            return;
-        }
-        if (scope.isReadOnly()) {
-            unenlisted.guardReadOnlyCall(scope, sql);
-            return;
-        }
-        if (sql != null && guard.rules().precedesTransaction(sql)) {
-            return;
-        }
-        enlist(scope).inspectSql(sql);
-    }
-
-    /** Opens a branch, or begins work in the held transaction and switches to its connection. */
-    LocalBranch enlist(BranchScope scope) throws SQLException {
-        LocalBranch opened = enlistment.newBranch(scope, target);
-        if (opened instanceof HeldWork work) {
-            guard.switchTo(work.borrowed());
-        }
-        branch = opened;
-        return opened;
     }
 
     /** Rolls back both sessions and marks the global transaction rollback-only if a branch has changed its session. */
@@ -180,7 +135,7 @@ final class ConnectionTransaction {
     void requireStillOpen(LocalBranch current, DriverView.State before) throws SQLException {
         boolean wasOpen = before == DriverView.State.OPEN || before == DriverView.State.FAILED;
         if (wasOpen && guard.driver().state() == DriverView.State.IDLE) {
-            branch = null;
+            state = state.unenlisted();
             throw current.onEndedExternally();
         }
     }
@@ -190,7 +145,7 @@ final class ConnectionTransaction {
             return;
         }
         try {
-            if (on && branch != null) {
+            if (on && branch() != null) {
                 commit();
             }
             if (!on) {
@@ -202,34 +157,25 @@ final class ConnectionTransaction {
             throw e;
         }
         target.borrowed().setAutoCommit(on);
-        independent = false;
+        if (branch() == null) {
+            state = new ConnectionState.Unenlisted(!on, state.unenlisted().queriedIn());
+        }
     }
 
     void commit() throws SQLException {
-        if (branch == null
-                && guard.cachedDriver() != null
-                && !connection().getAutoCommit()
-                && guard.driver().state() != DriverView.State.IDLE
-                && !snapshot.beforeImplicitBegin()) {
-            // Work on the unwrapped driver connection has bypassed this wrapper.
-            beforeOperation(null);
-        }
-        LocalBranch current = branch;
-        branch = null;
+        LocalBranch current = branch();
         if (current == null) {
-            independent = false;
+            state = ConnectionState.Unenlisted.INITIAL;
             snapshot.beforeTransactionEnd(true);
             unenlisted.beforeCommit();
             connection().commit();
             return;
         }
         try {
-            current.commit();
+            end(current::commit, ConnectionState.Unenlisted.INITIAL);
         } catch (SQLException | RuntimeException e) {
             commitFailed = true;
             throw e;
-        } finally {
-            afterBranch(current);
         }
     }
 
@@ -238,30 +184,30 @@ final class ConnectionTransaction {
      * of the caller's cleanup would replace the exception that explains why.
      */
     private boolean isClosedByFailedCommit() throws SQLException {
-        return commitFailed && branch == null && connection().isClosed();
+        return commitFailed && branch() == null && connection().isClosed();
     }
 
     void rollback() throws SQLException {
-        LocalBranch current = branch;
-        branch = null;
-        if (current == null) {
-            independent = false;
-            snapshot.beforeTransactionEnd(false);
-            if (!isClosedByFailedCommit()) {
-                connection().rollback();
-            }
+        LocalBranch current = branch();
+        if (current != null) {
+            end(current::rollBack, ConnectionState.Unenlisted.INITIAL);
             return;
         }
-        try {
-            current.rollBack();
-        } finally {
-            afterBranch(current);
+        BranchScope queriedIn = state.unenlisted().queriedIn();
+        if (queriedIn != null) {
+            // This cannot undo the queries that have joined, which may have written through a function.
+            queriedIn.branches().local().recordRollback(LocalWorkResolver.current());
+        }
+        state = ConnectionState.Unenlisted.INITIAL;
+        snapshot.beforeTransactionEnd(false);
+        if (!isClosedByFailedCommit()) {
+            connection().rollback();
         }
     }
 
     void close() throws SQLException {
         try {
-            if (branch != null && !connection().isClosed()) {
+            if (branch() != null && !connection().isClosed()) {
                 closeBranch();
             }
             snapshot.beforeTransactionEnd(false);
@@ -274,17 +220,11 @@ final class ConnectionTransaction {
 
     /** Ends a branch that the application has neither committed nor rolled back. */
     void closeBranch() throws SQLException {
-        LocalBranch open = Objects.requireNonNull(branch);
-        branch = null;
-        try {
-            open.onCloseWhileOpen();
-        } finally {
-            afterBranch(open);
-        }
+        end(Objects.requireNonNull(branch())::onCloseWhileOpen);
     }
 
     void abort(Executor executor) throws SQLException {
-        boolean inOwnBranch = branch instanceof EarlyPrepareBranch;
+        boolean inOwnBranch = state instanceof ConnectionState.Early;
         onConnectionLost();
         if (inOwnBranch) {
             BorrowedConnection.discard(connection());
@@ -294,22 +234,24 @@ final class ConnectionTransaction {
     }
 
     private void onConnectionLost() throws SQLException {
-        LocalBranch ended = branch;
-        branch = null;
-        independent = false;
-        if (ended != null) {
-            ended.onConnectionLost();
-            afterBranch(ended);
-        }
+        LocalBranch current = branch();
+        end(current == null ? () -> {} : current::onConnectionLost);
     }
 
-    /**
-     * Resets the connection after its local transaction has ended. A held transaction keeps the physical connection.
-     */
-    private void afterBranch(LocalBranch ended) throws SQLException {
-        independent = false;
-        if (ended instanceof HeldWork) {
-            target.switchToLazyConnection();
+    private void end(Sql.Action ending) throws SQLException {
+        end(ending, state.unenlisted());
+    }
+
+    /** Leaves the state even if {@code ending} fails. A held transaction keeps the physical connection. */
+    private void end(Sql.Action ending, ConnectionState.Unenlisted next) throws SQLException {
+        boolean held = state instanceof ConnectionState.Held;
+        state = next;
+        try {
+            ending.run();
+        } finally {
+            if (held) {
+                target.switchToLazyConnection();
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.lang.reflect.Proxy;
 import java.sql.CallableStatement;
 import java.sql.Connection;
@@ -19,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
 /**
- * The JDBC connection that the application sees. It forwards transaction control to {@link ConnectionTransaction}, which
- * turns local transactions into branches, and statement executions to {@link StatementInterceptor}.
+ * The JDBC connection that the application sees. {@link StatementRouter} sets it up for each operation,
+ * {@link StatementInterceptor} follows the executions, and {@link ConnectionTransaction} ends its local transactions.
  */
 public final class EnlistingConnection extends InterceptingConnection implements ConnectionProxy {
 
     private final TargetConnection target;
     private final IndependentTransactionDetector detector;
     private final ConnectionTransaction transaction;
-    private final JoinedStatements joined;
+    private final StatementRouter router;
     private final StatementInterceptor interceptor;
     private volatile Place reserved = Place.NONE;
 
@@ -41,8 +42,8 @@ public final class EnlistingConnection extends InterceptingConnection implements
         UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target::expectRejection);
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
-        this.joined = new JoinedStatements(enlistment, transaction, guard, target, detector);
-        this.interceptor = new StatementInterceptor(transaction, guard, unenlisted, joined);
+        this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
+        this.interceptor = new StatementInterceptor(transaction, guard, unenlisted, router, target);
     }
 
     private boolean isEnlisted() {
@@ -78,20 +79,18 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void setAutoCommit(boolean enabled) throws SQLException {
         transaction.setAutoCommit(enabled);
-        joined.onSetAutoCommit(enabled);
     }
 
     @Override
     public void commit() throws SQLException {
-        joined.onTransactionEnd(true);
         try (Place place = reserved) {
+            router.beforeCommit();
             transaction.commit();
         }
     }
 
     @Override
     public void rollback() throws SQLException {
-        joined.onTransactionEnd(false);
         try (Place place = reserved) {
             transaction.rollback();
         }
@@ -159,7 +158,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public Savepoint setSavepoint() throws SQLException {
-        beforeSavepoint();
+        router.beforeSavepoint();
         Savepoint[] created = new Savepoint[1];
         runSavepointOperation(() -> created[0] = super.setSavepoint());
         return created[0];
@@ -167,18 +166,10 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public Savepoint setSavepoint(String name) throws SQLException {
-        beforeSavepoint();
+        router.beforeSavepoint();
         Savepoint[] created = new Savepoint[1];
         runSavepointOperation(() -> created[0] = super.setSavepoint(name));
         return created[0];
-    }
-
-    private void beforeSavepoint() throws SQLException {
-        target.onUse();
-        if (transaction.snapshot().sessionStatements() == null) {
-            transaction.beforeCreateStatement();
-        }
-        transaction.beforeImplicitBegin();
     }
 
     @Override
@@ -208,7 +199,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public Connection getTargetConnection() {
         try {
-            onUnwrap();
+            router.beforeUnwrap();
         } catch (SQLException e) {
             throw new IllegalStateException("Could not set up the connection for direct use of the driver", e);
         }
@@ -218,7 +209,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public <T> T unwrap(Class<T> type) throws SQLException {
         if (!type.isInstance(this)) {
-            onUnwrap();
+            router.beforeUnwrap();
         }
         return super.unwrap(type);
     }
@@ -232,38 +223,42 @@ public final class EnlistingConnection extends InterceptingConnection implements
                         return this;
                     }
                     if (method.getReturnType() == ResultSet.class) {
-                        transaction.beforeImplicitBegin();
+                        router.beforeImplicitBegin();
                     }
                     return InterceptingStatement.call(metadata, method, arguments);
                 });
     }
 
-    private void onUnwrap() throws SQLException {
-        joined.refuseUnwrapIfHeld();
-        transaction.onUnwrap();
-    }
-
     @Override
     <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
             throws SQLException {
-        try (JoinedStatements.Turn turn = joined.beginCreation(sql)) {
+        target.onUse();
+        SnapshotStatements snapshot = transaction.snapshot().sessionStatements();
+        if (snapshot != null) {
+            return snapshot.wrap(type, this, factory.create(snapshot.session().connection()), sql);
+        }
+        try (StatementRouter.Turn turn = router.beginCreation(sql)) {
             if (type == CallableStatement.class) {
                 // A driver may query the catalog for the parameters of a procedure.
-                transaction.beforeImplicitBegin();
+                router.beforeImplicitBegin();
             }
-            target.onUse();
-            SnapshotStatements snapshot = transaction.snapshot().sessionStatements();
-            if (snapshot != null) {
-                return snapshot.wrap(
-                        type, this, factory.create(snapshot.session().connection()), sql);
-            }
-            transaction.beforeCreateStatement();
             S statement = factory.create(delegate());
             if (transaction.branch() instanceof HeldWork work && !work.isSingleStatement()) {
                 work.trackStatement(statement);
                 return InterceptingStatement.wrap(type, this, statement, sql, null);
             }
-            return InterceptingStatement.wrap(type, this, statement, sql, joined.recipeOf(statement, factory));
+            return InterceptingStatement.wrap(type, this, statement, sql, recipeOf(statement, factory));
         }
+    }
+
+    /** Returns the recipe of a new statement that may have to move to another connection, and otherwise null. */
+    private @Nullable StatementRecipe recipeOf(Statement statement, StatementFactory<?> factory) {
+        if (BranchScope.current()
+                .filter(scope -> scope.rules().joinsEveryStatement())
+                .isEmpty()) {
+            return null;
+        }
+        target.onOpen(statement);
+        return new StatementRecipe(factory);
     }
 }

@@ -73,8 +73,7 @@ final class InterceptingStatement implements InvocationHandler {
                     "executeLargeBatch" -> execute(method, arguments, false);
             case "addBatch" -> {
                 if (firstArgument(arguments) instanceof String added) {
-                    try (JoinedStatements.Turn turn = interceptor.beginExecution(added, false)) {
-                        interceptor.beforeOperation(added);
+                    try (StatementRouter.Turn turn = interceptor.beginExecution(added, false)) {
                         moveToCurrentConnection();
                     }
                 }
@@ -110,8 +109,7 @@ final class InterceptingStatement implements InvocationHandler {
             // An execution closes the earlier results, so they need their connection no longer.
             interceptor.onClose(delegate);
         }
-        try (JoinedStatements.Turn turn = interceptor.beginExecution(text, writes)) {
-            interceptor.beforeOperation(text);
+        try (StatementRouter.Turn turn = interceptor.beginExecution(text, writes)) {
             moveToCurrentConnection();
             interceptor.requireCurrentConnection(createdOn);
             DriverView.State previousState = interceptor.beforeStatement(delegate);
@@ -186,7 +184,7 @@ final class InterceptingStatement implements InvocationHandler {
                     if (!writes) {
                         return call(rows, method, arguments);
                     }
-                    interceptor.beforeOperation(null);
+                    interceptor.beforeRowUpdate();
                     DriverView.State previousState = interceptor.beforeStatement(delegate);
                     try {
                         return call(rows, method, arguments);

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
-import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,7 +19,7 @@ final class SessionGuard {
     private boolean openedTransaction;
     private @Nullable DriverView driver;
     private @Nullable SqlRules rules;
-    private Sql.Action beforeFirstUse = () -> {};
+    private Attachment attachment = new Attachment.Own();
     private @Nullable ReadOnlySession readOnly;
 
     SessionGuard(Connection connection, BranchEnlistment enlistment, BooleanSupplier inBranch) {
@@ -38,14 +37,13 @@ final class SessionGuard {
         return borrowed;
     }
 
-    /** Continues with another connection, whose session is unknown. */
-    void switchTo(BorrowedConnection other) {
-        switchTo(other, () -> {});
+    Attachment attachment() {
+        return attachment;
     }
 
-    /** Also sets a check that runs before the first statement on that connection. */
-    void switchTo(BorrowedConnection other, Sql.Action check) {
-        beforeFirstUse = check;
+    /** Continues with another connection, whose session is unknown. */
+    void switchTo(BorrowedConnection other, Attachment kind) {
+        attachment = kind;
         borrowed = other;
         connection = other.connection();
         openedTransaction = false;
@@ -58,10 +56,13 @@ final class SessionGuard {
         detectSessionSwitch();
         DriverView cached = driver;
         if (cached == null) {
-            beforeFirstUse.run();
+            if (attachment instanceof Attachment.Lazy lazy) {
+                lazy.check().run();
+            }
             cached = enlistment.driver(connection);
             driver = cached;
             rules = cached.rules();
+            attachment = attachment.afterUse();
         }
         return cached;
     }

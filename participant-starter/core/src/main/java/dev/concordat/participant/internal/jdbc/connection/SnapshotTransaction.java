@@ -68,13 +68,16 @@ final class SnapshotTransaction {
         }
     }
 
-    /** Imports the snapshot if necessary. Returns false if the operation is not part of a consistent read. */
-    boolean beforeOperation(@Nullable String text) throws SQLException {
+    boolean isReading() throws SQLException {
+        return currentRead() != null;
+    }
+
+    /** Ends an import that does not belong to the thread's current read. */
+    void leaveEarlierRead() throws SQLException {
         if (importedFor != null && guard.driver().state() == DriverView.State.IDLE) {
             onTransactionEnd();
         }
-        BranchScope scope = currentRead();
-        if (importedFor != null && importedFor != scope) {
+        if (importedFor != null && importedFor != currentRead()) {
             if (!implicit) {
                 throw SnapshotGuard.reject(
                         importedFor,
@@ -82,9 +85,18 @@ final class SnapshotTransaction {
             }
             endImplicit();
         }
-        if (scope == null) {
-            return false;
+    }
+
+    private void beforeOperation() throws SQLException {
+        leaveEarlierRead();
+        BranchScope scope = currentRead();
+        if (scope != null) {
+            beforeOperation(scope, null);
         }
+    }
+
+    /** Imports the snapshot if necessary. */
+    void beforeOperation(BranchScope scope, @Nullable String text) throws SQLException {
         SnapshotGuard.requireOpen(scope);
         scope.markRead();
         if (!(enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql)) {
@@ -99,7 +111,6 @@ final class SnapshotTransaction {
         if (importedFor == null) {
             importSnapshot(scope, sql);
         }
-        return true;
     }
 
     /** Like {@link #beforeOperation}, for a savepoint or a catalog query, after which an import would fail. */
@@ -109,7 +120,7 @@ final class SnapshotTransaction {
         }
         if (!guard.connection().getAutoCommit()
                 && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable) {
-            beforeOperation(null);
+            beforeOperation();
         }
         return true;
     }
@@ -159,7 +170,7 @@ final class SnapshotTransaction {
             throw enlistment.snapshotLookup().lost(scope, e);
         }
         if (unwrapped) {
-            beforeOperation(null);
+            beforeOperation();
         }
     }
 

@@ -19,39 +19,45 @@ final class StatementInterceptor {
     private final ConnectionTransaction transaction;
     private final SessionGuard guard;
     private final UnenlistedWork unenlisted;
-    private final JoinedStatements joined;
+    private final StatementRouter router;
+    private final TargetConnection target;
     private @Nullable String lastSql;
 
     StatementInterceptor(
-            ConnectionTransaction transaction, SessionGuard guard, UnenlistedWork unenlisted, JoinedStatements joined) {
-        this.joined = joined;
+            ConnectionTransaction transaction,
+            SessionGuard guard,
+            UnenlistedWork unenlisted,
+            StatementRouter router,
+            TargetConnection target) {
+        this.router = router;
+        this.target = target;
         this.transaction = transaction;
         this.guard = guard;
         this.unenlisted = unenlisted;
     }
 
-    /** See {@link JoinedStatements#beginExecution}. */
-    JoinedStatements.Turn beginExecution(@Nullable String sql, boolean writes) throws SQLException {
-        return joined.beginExecution(sql, writes);
+    /** See {@link StatementRouter#beginExecution}. */
+    StatementRouter.Turn beginExecution(@Nullable String sql, boolean writes) throws SQLException {
+        lastSql = sql;
+        return router.beginExecution(sql, writes);
     }
 
-    /** See {@link JoinedStatements#mayRepeatAsWrite}. */
+    /** Whether a statement that seemed to be a query has tried to write through a function, and can join instead. */
     boolean mayRepeatAsWrite(SQLException failure) throws SQLException {
-        return joined.mayRepeatAsWrite(failure);
+        return guard.driver().isReadOnlyViolation(failure) && router.wouldJoinAsWrite();
     }
 
     void onOpen(Statement statement) {
-        joined.onOpen(statement);
+        target.onOpen(statement);
     }
 
     void onClose(Statement statement) {
-        joined.onClose(statement);
+        target.onClose(statement);
     }
 
-    /** Enlists or guards the connection; {@code sql} is the statement's text, if known. */
-    void beforeOperation(@Nullable String sql) throws SQLException {
-        lastSql = sql;
-        transaction.beforeOperation(sql);
+    void beforeRowUpdate() throws SQLException {
+        lastSql = null;
+        router.beforeRowUpdate();
     }
 
     /** Rejects a statement that was created on a physical connection that the wrapper no longer uses. */

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -43,19 +44,22 @@ final class TargetConnection implements ApplicationConnection {
     private BooleanSupplier returnsToPool = () -> false;
     private boolean mayBeRejected;
 
-    /** Whether the application's own connection is gone, so that the current one is fetched only if it is used. */
-    private boolean replaced;
-
     /** The session that may have a held transaction's mark, until that transaction takes the connection over. */
     private @Nullable DriverView marked;
 
-    private boolean singleStatement;
-    private boolean autoCommitsAfterStatement;
+    private Unit unit = Unit.TRANSACTION;
 
     /** The pool's isolation level, once the application has set one, and the level that it has set instead. */
     private int initialIsolation;
 
     private int requestedIsolation;
+
+    /** What the connection's work in a held transaction consists of. */
+    private enum Unit {
+        TRANSACTION,
+        STATEMENT,
+        AUTO_COMMIT_STATEMENT
+    }
 
     TargetConnection(SessionGuard guard, BranchEnlistment enlistment, ConnectionSupplier replacements) {
         this.route = new ConnectionRoute(enlistment);
@@ -68,48 +72,55 @@ final class TargetConnection implements ApplicationConnection {
     void switchToLazyConnection() throws SQLException {
         BorrowedConnection replacement = new BorrowedConnection(replacements.get());
         route.applyTo(replacement);
-        replacement.setAutoCommit(singleStatement && autoCommitsAfterStatement);
+        replacement.setAutoCommit(unit == Unit.AUTO_COMMIT_STATEMENT);
         replacement.setReadOnly(readOnlyRequested);
         if (requestedIsolation != 0) {
             replacement.setTransactionIsolation(requestedIsolation);
         }
-        guard.switchTo(replacement, () -> route.requireSame(replacement.connection()));
+        guard.switchTo(replacement, new Attachment.Lazy(() -> route.requireSame(replacement.connection())));
         openStatements.clear();
-        replaced = true;
     }
 
-    /** Whether no statement has used the replacement, so that it need not be fetched to be inspected. */
-    private boolean isUnusedReplacement() {
-        return replaced && guard.cachedDriver() == null;
+    private boolean isLazy() {
+        return guard.attachment() instanceof Attachment.Lazy;
+    }
+
+    private boolean isOwn() {
+        return guard.attachment() instanceof Attachment.Own;
     }
 
     ConnectionRoute route() {
         return route;
     }
 
-    /** Returns the live set of the statements that keep the current connection from returning to its pool. */
-    Set<Statement> openStatements() {
-        return openStatements;
+    /** Records a statement whose results keep the connection from returning to its pool. */
+    void onOpen(Statement statement) {
+        if (!(guard.attachment() instanceof Attachment.Held)) {
+            openStatements.add(statement);
+        }
+    }
+
+    void onClose(Statement statement) {
+        openStatements.remove(statement);
     }
 
     /** Makes the next unit of work one statement, after which the connection keeps its auto-commit mode. */
     void beginSingleStatement() throws SQLException {
-        autoCommitsAfterStatement = current().getAutoCommit();
-        singleStatement = true;
+        unit = current().getAutoCommit() ? Unit.AUTO_COMMIT_STATEMENT : Unit.STATEMENT;
     }
 
     void endSingleStatement() {
-        singleStatement = false;
+        unit = Unit.TRANSACTION;
     }
 
     @Override
     public boolean isSingleStatement() {
-        return singleStatement;
+        return unit != Unit.TRANSACTION;
     }
 
     /** If a conversation takes the connection over, the application's reset will reach only the replacement. */
     void beforeSchemaChange() throws SQLException {
-        if (!replaced && !session().isSet() && enlistment.expectsConversation()) {
+        if (isOwn() && !session().isSet() && enlistment.expectsConversation()) {
             borrowed().rememberSchema(guard.driver());
         }
     }
@@ -126,7 +137,7 @@ final class TargetConnection implements ApplicationConnection {
     @Override
     public int requestedIsolation() {
         Integer declared = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
-        return declared == null || singleStatement ? requestedIsolation : declared;
+        return declared == null || isSingleStatement() ? requestedIsolation : declared;
     }
 
     @Override
@@ -167,6 +178,10 @@ final class TargetConnection implements ApplicationConnection {
 
     DriverView driver() throws SQLException {
         return guard.driver();
+    }
+
+    SqlRules rules() throws SQLException {
+        return guard.rules();
     }
 
     void setReadOnly(boolean on) throws SQLException {
@@ -246,17 +261,17 @@ final class TargetConnection implements ApplicationConnection {
     @Override
     public void transferOwnership() throws SQLException {
         marked = null;
-        if (singleStatement) {
+        if (isSingleStatement()) {
             borrowed().setAutoCommit(false);
         }
         replace();
     }
 
     private void replace() throws SQLException {
-        if (!replaced && !session().modified() && session().survivesCloseOf(borrowed())) {
+        if (isOwn() && !session().modified() && session().survivesCloseOf(borrowed())) {
             enlistment.recordSchemaBeforeScope();
         }
-        if (!isUnusedReplacement() && (session().survivesCloseOf(borrowed()) || guard.isEnabled())) {
+        if (!isLazy() && (session().survivesCloseOf(borrowed()) || guard.isEnabled())) {
             // The calls that would undo this will reach the replacement.
             borrowed().discardOnClose();
         }
@@ -266,7 +281,7 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public boolean isDeclaredReadOnly() throws SQLException {
-        return isUnusedReplacement() ? readOnlyRequested : guard.driver().isReadOnly(guard.connection());
+        return isLazy() ? readOnlyRequested : guard.driver().isReadOnly(guard.connection());
     }
 
     @Override
@@ -274,7 +289,7 @@ final class TargetConnection implements ApplicationConnection {
         rollBackUnheldMark();
         BorrowedConnection own = borrowed();
         DriverView.State state =
-                isUnusedReplacement() ? DriverView.State.IDLE : guard.driver().state();
+                isLazy() ? DriverView.State.IDLE : guard.driver().state();
         boolean inTransaction = state == DriverView.State.OPEN || state == DriverView.State.FAILED;
         boolean written = inTransaction && hasWritten(own.connection());
         boolean inUse = !written && !openStatements.isEmpty();

@@ -75,13 +75,14 @@ final class UnenlistedWork {
         return contextless;
     }
 
+    /** Lets an auto-commit statement in a global transaction write. */
+    void allowAutoCommit() throws SQLException {
+        autoCommitScope = null;
+        guard.disable();
+    }
+
     /** Prevents an auto-commit statement in a global transaction from writing; {@code sql} is its text, if known. */
     void guardAutoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
-        if (enlistment.independentPackages().isCaller()) {
-            autoCommitScope = null;
-            guard.disable();
-            return;
-        }
         autoCommitScope = scope;
         if (sql != null) {
             enlistment.warnIfPrepared(scope, guard.connection());

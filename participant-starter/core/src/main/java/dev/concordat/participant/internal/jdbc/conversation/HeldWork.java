@@ -244,25 +244,7 @@ public final class HeldWork extends LocalBranch {
     @Override
     public void commit() throws SQLException {
         closeStatements();
-        boolean query;
-        boolean nested =
-                isQuery() && !id().equals(key().branch()) && held.conversation().isNested(this);
-        try {
-            if (isSingleStatement()) {
-                openBranch().failure().ifPresent(this::recordFailedStatement);
-            }
-            query = scope().branches().local().countsQueries() && appearsReadOnly && hasOnlyRead();
-            held.commitWork(this);
-        } catch (SQLException | RuntimeException e) {
-            scope().branches()
-                    .local()
-                    .recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
-            throw e;
-        }
-        if (isSingleStatement()) {
-            recordStatement(nested, query);
-            return;
-        }
+        boolean query = keep();
         LocalWork work = scope().branches().local().awaitsRetry() ? LocalWorkResolver.current() : LocalWork.UNKNOWN;
         scope().branches().local().recordJoin(id(), key().branch(), held.instance(), work);
         if (query) {
@@ -270,6 +252,20 @@ public final class HeldWork extends LocalBranch {
         }
         held.deferCallbacks(this);
         SagaContext.of(scope()).ifPresent(saga -> saga.guard(key().branch()));
+    }
+
+    /** Keeps the work in the held transaction, and returns whether it counts as a query. */
+    private boolean keep() throws SQLException {
+        try {
+            boolean query = scope().branches().local().countsQueries() && appearsReadOnly && hasOnlyRead();
+            held.commitWork(this);
+            return query;
+        } catch (SQLException | RuntimeException e) {
+            scope().branches()
+                    .local()
+                    .recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
+            throw e;
+        }
     }
 
     /** The server has given up the transaction since the call's savepoint, so only a failure of the call can save it. */
@@ -283,8 +279,12 @@ public final class HeldWork extends LocalBranch {
                                 + " statement in a @Transactional method with @ToleratesRollback");
     }
 
-    /** A query inside other work leaves it to that work whether the call has joined the branch. */
-    private void recordStatement(boolean nestedQuery, boolean query) {
+    /** Ends a single statement. A query inside other work leaves it to that work whether the call has joined the branch. */
+    public void endStatement() throws SQLException {
+        boolean nestedQuery =
+                isQuery() && !id().equals(key().branch()) && held.conversation().isNested(this);
+        openBranch().failure().ifPresent(this::recordFailedStatement);
+        boolean query = keep();
         if (nestedQuery) {
             scope().branches().local().discard(id());
             return;

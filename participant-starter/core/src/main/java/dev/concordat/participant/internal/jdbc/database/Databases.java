@@ -1,8 +1,10 @@
 package dev.concordat.participant.internal.jdbc.database;
 
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.transaction.resource.DefaultResource;
+import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
@@ -43,6 +45,15 @@ public final class Databases {
         record Found(
                 ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata metadata, boolean mayOnlyRead)
                 implements Location {
+
+            public HeldTransactions held() {
+                return database.resource().held();
+            }
+
+            /** Queries whether another instance holds the transaction in this database. */
+            public boolean isHeldElsewhere(TransactionId transaction) {
+                return database.resource().findRemoteHolder(transaction).isPresent();
+            }
 
             /** Whether the connection may only read, or reached a standby other than the server of phase two: it must prepare nothing. */
             public boolean isReplica() {

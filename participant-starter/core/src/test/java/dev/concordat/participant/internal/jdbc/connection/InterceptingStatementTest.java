@@ -53,7 +53,7 @@ class InterceptingStatementTest {
         statement.executeUpdate();
 
         InOrder order = inOrder(interceptor, real);
-        order.verify(interceptor).beforeOperation(SQL);
+        order.verify(interceptor).beginExecution(SQL, false);
         order.verify(interceptor).requireCurrentConnection(owner);
         order.verify(interceptor).beforeStatement(real);
         order.verify(real).executeUpdate();
@@ -64,7 +64,7 @@ class InterceptingStatementTest {
     void sqlArgumentTakesPrecedenceOverThePreparedSql() throws SQLException {
         statement.execute("select 1");
 
-        verify(interceptor).beforeOperation("select 1");
+        verify(interceptor).beginExecution("select 1", false);
     }
 
     @ParameterizedTest
@@ -112,12 +112,12 @@ class InterceptingStatementTest {
     @Test
     void eachSqlTextOfABatchIsInspected() throws SQLException {
         statement.addBatch("commit");
-        verify(interceptor).beforeOperation("commit");
+        verify(interceptor).beginExecution("commit", false);
         verify(real).addBatch("commit");
 
         statement.addBatch();
 
-        verify(interceptor).beforeOperation(any());
+        verify(interceptor).beginExecution(any(), anyBoolean());
         verify(real).addBatch();
     }
 
@@ -177,11 +177,11 @@ class InterceptingStatementTest {
         watched.getRow();
         watched.moveToInsertRow();
         watched.next();
-        verify(interceptor, never()).beforeOperation(any());
+        verify(interceptor, never()).beforeRowUpdate();
         watched.insertRow();
 
         InOrder order = inOrder(interceptor, rows);
-        order.verify(interceptor).beforeOperation(null);
+        order.verify(interceptor).beforeRowUpdate();
         order.verify(interceptor).beforeStatement(real);
         order.verify(rows).insertRow();
         order.verify(interceptor).afterStatement();

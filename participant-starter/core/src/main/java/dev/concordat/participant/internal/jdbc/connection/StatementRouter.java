@@ -1,0 +1,203 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Fact;
+import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Operation;
+import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Placement;
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Sets one connection up for each operation, as {@link StatementPlan} decides. */
+final class StatementRouter {
+
+    /** Represents a query that the driver sends implicitly. */
+    private static final String ANY_QUERY = "select 1";
+
+    private static final Turn NO_TURN = () -> {};
+
+    private final BranchEnlistment enlistment;
+    private final ConnectionTransaction transaction;
+    private final SessionGuard guard;
+    private final TargetConnection target;
+    private final UnenlistedWork unenlisted;
+    private final IndependentTransactionDetector detector;
+
+    /** The time during which a statement outside a local transaction has the connection of the held one. */
+    @FunctionalInterface
+    interface Turn extends AutoCloseable {
+        @Override
+        void close() throws SQLException;
+    }
+
+    StatementRouter(
+            BranchEnlistment enlistment,
+            ConnectionTransaction transaction,
+            SessionGuard guard,
+            TargetConnection target,
+            UnenlistedWork unenlisted,
+            IndependentTransactionDetector detector) {
+        this.enlistment = enlistment;
+        this.transaction = transaction;
+        this.guard = guard;
+        this.target = target;
+        this.unenlisted = unenlisted;
+        this.detector = detector;
+    }
+
+    /** Switches to where a statement is likely to be executed; {@code sql} is its text, if known. */
+    Turn beginCreation(@Nullable String sql) throws SQLException {
+        return route(Operation.CREATE, facts(sql, false), null);
+    }
+
+    /**
+     * Begins one execution.
+     *
+     * @param sql null if the text is unknown
+     * @param writes whether it is known to be no plain query
+     */
+    Turn beginExecution(@Nullable String sql, boolean writes) throws SQLException {
+        return route(Operation.EXECUTE, facts(sql, writes || sql == null), sql);
+    }
+
+    /** Whether a statement that has run in auto-commit mode would have joined, had it not seemed to be a plain query. */
+    boolean wouldJoinAsWrite() throws SQLException {
+        return target.current().getAutoCommit()
+                && StatementPlan.decide(Operation.EXECUTE, facts(null, true)) == Placement.HELD_STATEMENT;
+    }
+
+    void beforeSavepoint() throws SQLException {
+        target.onUse();
+        if (transaction.snapshot().sessionStatements() == null) {
+            route(Operation.SAVEPOINT, null);
+        }
+        beforeImplicitBegin();
+    }
+
+    /** Called before the driver sends something that opens the local transaction. */
+    void beforeImplicitBegin() throws SQLException {
+        if (transaction.branch() == null
+                && !transaction.snapshot().beforeImplicitBegin()
+                && BranchScope.current().isPresent()
+                && !target.current().getAutoCommit()
+                && guard.driver().beginsExplicitly()) {
+            route(Operation.DIRECT, ANY_QUERY);
+        }
+    }
+
+    void beforeRowUpdate() throws SQLException {
+        route(Operation.DIRECT, null);
+    }
+
+    /** Enlists work on the unwrapped driver connection, which has bypassed the wrapper. */
+    void beforeCommit() throws SQLException {
+        if (transaction.branch() == null
+                && guard.cachedDriver() != null
+                && !target.current().getAutoCommit()
+                && guard.driver().state() != DriverView.State.IDLE
+                && !transaction.snapshot().beforeImplicitBegin()) {
+            route(Operation.DIRECT, null);
+        }
+    }
+
+    /** Sets up the branch or the read-only guard now, because further work may bypass the wrapper. */
+    void beforeUnwrap() throws SQLException {
+        target.markUnwrapped();
+        transaction.snapshot().markUnwrapped();
+        route(Operation.UNWRAP, null);
+        if (transaction.state() instanceof ConnectionState.Held held) {
+            throw Refusals.unwrapInConversation(held.branch().key().transaction());
+        }
+        if (transaction.state() instanceof ConnectionState.Early early) {
+            early.branch().openBranch().onUnwrap();
+        }
+    }
+
+    private StatementFacts facts(@Nullable String sql, boolean writes) {
+        return new StatementFacts(enlistment, transaction, target, detector, sql, writes);
+    }
+
+    private void route(Operation operation, @Nullable String sql) throws SQLException {
+        route(operation, facts(sql, false), sql).close();
+    }
+
+    /** {@code sql} is the text that is sent next, if there is one and it is known. */
+    private Turn route(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
+        target.onUse();
+        transaction.snapshot().leaveEarlierRead();
+        return switch (StatementPlan.decide(operation, facts)) {
+            case UNDECIDED -> setUp(facts, sql, () -> {});
+            case PLAIN -> setUp(facts, sql, unenlisted::applyWritePolicy);
+            case INDEPENDENT_STATEMENT -> setUp(facts, sql, unenlisted::allowAutoCommit);
+            case INDEPENDENT_TRANSACTION ->
+                setUp(facts, sql, () -> transaction.beginIndependent(detector.refusesWrites()));
+            case GUARDED_STATEMENT -> setUp(facts, sql, () -> unenlisted.guardAutoCommit(facts.scope(), sql));
+            case GUARDED_TRANSACTION -> setUp(facts, sql, () -> unenlisted.guardReadOnlyCall(facts.scope(), sql));
+            case EARLY_BRANCH ->
+                setUp(facts, sql, () -> transaction
+                        .beginEarly(facts.scope(), facts::location)
+                        .inspectSql(sql));
+            case HELD_TRANSACTION ->
+                setUp(facts, sql, () -> transaction
+                        .beginHeld(facts.scope(), facts::location)
+                        .inspectSql(sql));
+            case CURRENT_BRANCH -> setUp(facts, sql, () -> continueBranch(facts.branch(), sql));
+            case HELD_STATEMENT -> join(operation, facts, sql);
+            case SNAPSHOT -> {
+                transaction.snapshot().beforeOperation(facts.scope(), sql);
+                yield NO_TURN;
+            }
+            case LEAVE_BRANCH -> {
+                transaction.closeBranch();
+                yield route(operation, facts, sql);
+            }
+            case REFUSED_FOREIGN_BRANCH -> {
+                transaction.requireIntact(facts.branch());
+                throw Refusals.foreignStatement(facts.branch().key());
+            }
+            case REFUSED_HELD_ELSEWHERE -> throw enlistment.heldElsewhere(facts.scope());
+            case REFUSED_SESSION_CHANGE ->
+                throw Refusals.autoCommitSessionChange(facts.scope().transaction());
+            case REFUSED_UNWRAP ->
+                throw Refusals.unwrapInConversation(facts.scope().transaction());
+        };
+    }
+
+    /** First records SQL that may change the application's own session, which another one then cannot replace. */
+    private Turn setUp(StatementFacts facts, @Nullable String sql, Sql.Action action) throws SQLException {
+        if (sql != null && !facts.test(Fact.IN_HELD_WORK)) {
+            target.recordStatement(sql);
+            if (transaction.branch() == null
+                    && facts.test(Fact.CONVERSATION)
+                    && guard.rules().traits(sql).setsSessionState()) {
+                target.route().markSessionModified();
+            }
+        }
+        action.run();
+        return NO_TURN;
+    }
+
+    private void continueBranch(LocalBranch branch, @Nullable String sql) throws SQLException {
+        transaction.requireIntact(branch);
+        branch.inspectSql(sql);
+    }
+
+    private Turn join(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
+        HeldWork work = transaction.beginStatement(facts.scope(), facts::location);
+        Turn turn = () -> transaction.endStatement(work);
+        try {
+            if (operation == Operation.EXECUTE) {
+                continueBranch(work, sql);
+            }
+            return turn;
+        } catch (SQLException | RuntimeException | Error e) {
+            try (turn) {
+                throw e;
+            }
+        }
+    }
+}
