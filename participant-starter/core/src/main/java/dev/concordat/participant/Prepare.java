@@ -2,7 +2,10 @@ package dev.concordat.participant;
 
 /** Selects when the participants of a global transaction prepare their work. */
 public enum Prepare {
-    /** Uses {@code concordat.prepare}, which defaults to {@link #ON_RETURN}. */
+    /**
+     * Uses {@link #ON_REQUEST} with {@code concordat.single-transaction}, and otherwise {@code concordat.prepare}, which
+     * defaults to {@link #ON_RETURN}.
+     */
     DEFAULT,
 
     /**

@@ -19,7 +19,7 @@ import org.springframework.boot.sql.init.DatabaseInitializationMode;
  * @param awaitCompletion Maximum time that a method waits after the decision until all databases show the commit. With
  *     0, a read-modify-write right after the commit can lose an update.
  * @param prepare Default prepare mode of transactions that begin here: on-return, or on-request so that later calls see
- *     earlier writes.
+ *     earlier writes. concordat.single-transaction overrides it.
  * @param coordinator connection to the coordinators
  * @param participant how this service participates
  * @param propagation which hosts receive the global transaction

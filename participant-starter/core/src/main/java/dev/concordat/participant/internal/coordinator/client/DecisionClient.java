@@ -49,7 +49,7 @@ final class DecisionClient {
                 ? new CommitReply.NothingDecided(
                         CommitReply.NothingDecided.REJECTED,
                         "the coordinators do not support held branches: upgrade them"
-                                + " before the services, or set concordat.prepare=on-return")
+                                + " before the services, or use @GlobalTransactional(prepare = Prepare.ON_RETURN)")
                 : CommitReply.of(reply, ResponseBodies::decision);
     }
 

@@ -4,6 +4,7 @@ import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -27,6 +28,20 @@ public final class StarterSettings {
                 throw new InvalidSettingException(problem, "Correct or remove " + finding.key() + ".");
             }
             LOG.warn("A property needs attention, problem={}", problem);
+        }
+        checkPrepare(environment);
+    }
+
+    private static void checkPrepare(ConfigurableEnvironment environment) {
+        Binder binder = Binder.get(environment);
+        String prepare = binder.bind("concordat.prepare", String.class).orElse(null);
+        if (prepare != null
+                && prepare.strip().matches("(?i)on[-_]?return")
+                && binder.bind("concordat.single-transaction", Boolean.class).orElse(false)) {
+            LOG.warn(
+                    "A property needs attention, problem={}",
+                    "concordat.prepare=on-return is ignored, because concordat.single-transaction is true. Remove it,"
+                            + " and select early prepare per method with @GlobalTransactional(prepare = Prepare.ON_RETURN).");
         }
     }
 

@@ -68,7 +68,7 @@ class OlderCoordinatorsTest {
 
         assertThat(client.commit(ID, List.of(VOTED, HELD), BUDGET, BUDGET, true, null))
                 .isInstanceOfSatisfying(CommitReply.NothingDecided.class, nothing -> assertThat(nothing.detail())
-                        .contains("upgrade them before the services"));
+                        .contains("upgrade them before the services", "prepare = Prepare.ON_RETURN"));
     }
 
     @Test
