@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.CacheManager;
@@ -22,6 +23,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -124,7 +126,7 @@ record EventService(ConfigurableApplicationContext context) implements AutoClose
 
         @PostMapping("/run/{id}")
         String run(@PathVariable("id") String id) {
-            return Objects.requireNonNull(HANDLERS.remove(id)).get();
+            return Objects.requireNonNull(HANDLERS.get(id)).get();
         }
     }
 
@@ -146,6 +148,16 @@ record EventService(ConfigurableApplicationContext context) implements AutoClose
                         "spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"));
     }
 
+    /** Starts another instance of this service, on the same database. */
+    EventService startReplica() {
+        Environment settings = context.getEnvironment();
+        return start(
+                settings.getRequiredProperty("spring.application.name"),
+                Stream.of("spring.datasource.url", "spring.datasource.username", "spring.datasource.password")
+                        .map(key -> key + "=" + settings.getRequiredProperty(key))
+                        .toList());
+    }
+
     private static EventService start(String name, List<String> properties) {
         ContextRegistry.getInstance().registerThreadLocalAccessor("tenant", TENANT);
         return new EventService(new SpringApplicationBuilder(Application.class)
@@ -162,15 +174,23 @@ record EventService(ConfigurableApplicationContext context) implements AutoClose
                 .run());
     }
 
+    String url() {
+        return "http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port");
+    }
+
     /** Runs the work in a request to this service. */
     String query(Supplier<String> work) {
+        return query(url(), work);
+    }
+
+    /** Runs the work in each service that a request to this URL reaches. */
+    String query(String url, Supplier<String> work) {
         String id = UUID.randomUUID().toString();
         HANDLERS.put(id, work);
-        String port = context.getEnvironment().getRequiredProperty("local.server.port");
         return Objects.requireNonNull(context.getBean(RestClient.Builder.class)
                 .build()
                 .post()
-                .uri("http://127.0.0.1:" + port + "/run/" + id)
+                .uri(url + "/run/" + id)
                 .retrieve()
                 .body(String.class));
     }

@@ -11,11 +11,15 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -42,20 +47,22 @@ class ListenersIT {
     private final EventService shop = EventService.withDatabase(
             "event-shop", "concordat.single-transaction=true", "concordat.one-phase-commit=true");
     private final EventService stock = EventService.withDatabase("event-stock");
+    private final EventService otherStock = stock.startReplica();
     private final EventService mail = EventService.withoutDatabase("event-mail");
     private final List<String> observed = new CopyOnWriteArrayList<>();
     private String item = "";
 
     @BeforeEach
     void reset() {
-        List.of(shop, stock, mail).forEach(service -> service.received().clear());
+        List.of(shop, stock, otherStock, mail)
+                .forEach(service -> service.received().clear());
         observed.clear();
         item = UUID.randomUUID().toString();
     }
 
     @AfterAll
     void stop() {
-        List.of(shop, stock, mail).forEach(EventService::close);
+        List.of(shop, stock, otherStock, mail).forEach(EventService::close);
     }
 
     private static void run(EventService initiator, Prepare prepare, Runnable work) {
@@ -179,6 +186,57 @@ class ListenersIT {
         })));
 
         assertReceives(stock, names.stream().map(name -> "committed " + name).toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "query", "no statement"})
+    void onlyTheReturnedExecutionOfARepeatedCallCommitsItsEvents(String work) throws IOException {
+        Queue<EventService> instances = new ConcurrentLinkedQueue<>(List.of(otherStock, stock));
+        Supplier<String> handler = () -> {
+            EventService instance = instances.remove();
+            instance.inTransaction(() -> {
+                if (work.equals("write")) {
+                    instance.insert(item + instances.size());
+                } else if (work.equals("query")) {
+                    instance.count(item);
+                }
+                instance.publish("a");
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        observed.add(instance.url());
+                    }
+                });
+            });
+            return "done";
+        };
+
+        try (RepeatingProxy proxy = new RepeatingProxy(otherStock.url(), stock.url())) {
+            commit(() -> {
+                shop.query(proxy.url(), handler);
+                stock.call(() -> stock.publish("b" + stock.count(item)));
+            });
+        }
+
+        assertReceives(stock, "committed a", "committed b0");
+        assertReceives(otherStock, "rolled back a");
+        assertThat(observed).containsExactly(stock.url());
+        assertThat(stock.count(item + 0)).isEqualTo(work.equals("write") ? "1" : "0");
+        assertThat(stock.count(item + 1)).isEqualTo("0");
+    }
+
+    @Test
+    void callDoesNotShareTheOutcomeOfAnUndoneOne() {
+        commit(() -> {
+            stock.call(() -> stock.insert(item));
+            callAndCatch(stock, () -> {
+                stock.insert(item + "outer");
+                stock.call(() -> stock.publish("a" + stock.count(item)));
+            });
+            stock.call(() -> stock.publish("b" + stock.count(item)));
+        });
+
+        assertReceives(stock, "rolled back a1", "committed b1");
     }
 
     @Test

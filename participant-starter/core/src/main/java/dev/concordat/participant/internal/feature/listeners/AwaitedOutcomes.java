@@ -80,7 +80,7 @@ public final class AwaitedOutcomes implements SmartLifecycle {
     }
 
     /** Waits for the outcome of {@code branch}; without one, for the decision that the scope records itself. */
-    void await(BranchScope scope, ScopeCallbacks callbacks, @Nullable BranchId branch) {
+    void await(BranchScope scope, ScopeCallbacks callbacks, AwaitedScope.@Nullable Branch branch) {
         AwaitedScope awaited = new AwaitedScope(scope, callbacks, branch);
         if (!add(awaited)) {
             drop(List.of(awaited), "too many transactions are waiting");
@@ -97,10 +97,12 @@ public final class AwaitedOutcomes implements SmartLifecycle {
         return true;
     }
 
-    /** Whether a call that has succeeded waits for the outcome of this branch. */
-    synchronized boolean isAwaited(TransactionId transaction, BranchId branch) {
+    /** Returns the marker of an earlier call in this held branch. Receipts let its calls commit only together. */
+    synchronized Optional<BranchId> findMarker(TransactionId transaction, BranchId held) {
         return waiting.getOrDefault(transaction, List.of()).stream()
-                .anyMatch(awaited -> awaited.needsInquiry() && awaited.branch().equals(branch));
+                .filter(awaited -> awaited.needsInquiry() && awaited.mayHaveWrittenIn(held))
+                .map(AwaitedScope::branch)
+                .findFirst();
     }
 
     /** Records that a call has failed. That also undoes the calls inside it, although their held branch may commit. */

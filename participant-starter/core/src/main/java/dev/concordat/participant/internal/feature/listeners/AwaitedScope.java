@@ -14,11 +14,18 @@ public final class AwaitedScope {
 
     private final BranchScope scope;
     private final ScopeCallbacks callbacks;
-    private final @Nullable BranchId branch;
+    private final @Nullable Branch branch;
     private final long since = System.nanoTime();
     private long nextCheck = since;
 
-    AwaitedScope(BranchScope scope, ScopeCallbacks callbacks, @Nullable BranchId branch) {
+    /**
+     * The branch whose outcome is that of a call.
+     *
+     * @param held the held branch in which the call may have written; {@code id} is then a marker
+     */
+    record Branch(BranchId id, @Nullable BranchId held) {}
+
+    AwaitedScope(BranchScope scope, ScopeCallbacks callbacks, @Nullable Branch branch) {
         this.scope = scope;
         this.callbacks = callbacks;
         this.branch = branch;
@@ -38,7 +45,11 @@ public final class AwaitedScope {
     }
 
     BranchId branch() {
-        return Objects.requireNonNull(branch);
+        return Objects.requireNonNull(branch).id();
+    }
+
+    boolean mayHaveWrittenIn(BranchId held) {
+        return branch != null && held.equals(branch.held());
     }
 
     boolean isDecided() {

@@ -19,7 +19,6 @@ import dev.concordat.participant.internal.transaction.initiator.Completion;
 import dev.concordat.participant.internal.transaction.initiator.CompletionPlan;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionHeader;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +128,7 @@ public final class ListenerFeature implements TransactionFeature {
 
         private final BranchScope scope;
         private final ScopeCallbacks callbacks;
-        private volatile @Nullable BranchId branch;
+        private volatile AwaitedScope.@Nullable Branch branch;
 
         CallEnd(BranchScope scope, ScopeCallbacks callbacks) {
             this.scope = scope;
@@ -154,20 +153,26 @@ public final class ListenerFeature implements TransactionFeature {
                 return;
             }
             LocalBranches local = scope.branches().local();
-            List<BranchId> writable = scope.enlistments().writableBranches();
+            BranchId held =
+                    local.firstHeld(scope.enlistments().writableBranches()).orElse(null);
+            // A held branch cannot stand for the call: a repeat at another instance begins one with the same id.
+            Optional<BranchId> existing = held == null
+                    ? local.prepared().stream().findFirst()
+                    : outcomes.findMarker(scope.transaction(), held);
             String tag = OutcomeMarker.tag(ThreadLocalRandom.current().nextLong());
             try {
-                BranchId chosen = local.branchOfOutcome(writable, tag);
-                // A held branch may still vote read-only, so one of its calls must force a recorded decision.
-                if (writable.contains(chosen) && !outcomes.isAwaited(scope.transaction(), chosen)) {
-                    local.addMarker(tag);
-                }
-                branch = chosen;
+                branch = new AwaitedScope.Branch(existing.orElseGet(() -> local.addMarker(tag)), held);
             } catch (IllegalStateException refused) {
                 scope.branches()
                         .setRollbackOnly(
                                 "branch-refused", "its listeners cannot wait for the outcome: " + refused.getMessage());
             }
+        }
+
+        /** Once the held branch is free, another call could otherwise share the marker of an undone one. */
+        @Override
+        public void beforeFailureResponse() {
+            outcomes.rollBackNestedCalls(scope);
         }
 
         @Override

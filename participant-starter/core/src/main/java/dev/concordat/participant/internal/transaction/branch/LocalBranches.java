@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the branches of one context's local transactions, and records how they end. Thread-safe: the registry is the lock. */
@@ -196,21 +195,18 @@ public final class LocalBranches {
         }
     }
 
-    /**
-     * Returns a branch that commits only if this call does, and adds an {@link OutcomeMarker} if it has none.
-     *
-     * @param written the held branches in which the call may have written, which receipts protect
-     * @throws IllegalStateException if no branch can be added
-     */
-    public BranchId branchOfOutcome(List<BranchId> written, String markerTag) {
+    /** Returns the first of these branches that this context reports as held. */
+    public Optional<BranchId> firstHeld(List<BranchId> candidates) {
         synchronized (registry) {
-            return Stream.concat(written.stream().filter(held::contains), prepared().stream())
-                    .findFirst()
-                    .orElseGet(() -> addMarker(markerTag));
+            return candidates.stream().filter(held::contains).findFirst();
         }
     }
 
-    /** Adds a branch that forces a recorded decision. */
+    /**
+     * Adds an {@link OutcomeMarker}.
+     *
+     * @throws IllegalStateException if no branch can be added
+     */
     public BranchId addMarker(String markerTag) {
         synchronized (registry) {
             BranchId marker = lifecycle.openLocalIn(markerTag);

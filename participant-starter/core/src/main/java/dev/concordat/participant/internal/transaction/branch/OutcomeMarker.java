@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.transaction.branch;
 import dev.concordat.protocol.BranchId;
 
 /**
- * Names the branch of a call that has no work of its own, but listeners that wait for its outcome (ADR 91). Services treat it
+ * Names the branch of a call that has no prepared work, but listeners that wait for its outcome (ADR 91). Services treat it
  * as prepared, so it forces a decision and is never omitted. Requests to the coordinators list it as read-only, so it receives
  * no order. Its tag is random, so that an execution whose response was discarded has another branch.
  */

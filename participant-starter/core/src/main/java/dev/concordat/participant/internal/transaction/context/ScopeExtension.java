@@ -35,6 +35,9 @@ public interface ScopeExtension {
     /** Runs after those tasks, while branches can still be added to the response. It may run repeatedly. */
     default void beforeSuccessResponse() {}
 
+    /** Runs once when an incoming call has failed, before its work is undone. */
+    default void beforeFailureResponse() {}
+
     /** Runs once when an incoming call has its branch list, with whether a commit can include the call. */
     default void afterResponse(boolean mayCommit) {}
 }

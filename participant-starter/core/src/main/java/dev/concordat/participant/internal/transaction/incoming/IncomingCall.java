@@ -232,6 +232,7 @@ public final class IncomingCall {
     private BranchesHeader finishFailure() {
         BranchRegistry registry = scope.branches();
         registry.seal();
+        scope.extensions().forEach(ScopeExtension::beforeFailureResponse);
         scope.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
         // A step waits for its turn, because later steps may have run in other services.
         List<BranchId> prepared = registry.local().prepared().stream()
