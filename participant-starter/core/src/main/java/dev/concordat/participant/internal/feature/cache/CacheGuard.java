@@ -53,6 +53,7 @@ public final class CacheGuard implements CacheResolver, SmartInitializingSinglet
 
     /** Whether the current thread's invocations need the guard. */
     boolean applies() {
+        pending.sweep();
         return BranchScope.current().isPresent() || !pending.isEmpty();
     }
 

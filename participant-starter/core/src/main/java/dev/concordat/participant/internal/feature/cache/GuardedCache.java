@@ -121,7 +121,7 @@ record GuardedCache(Cache target, @Nullable BranchScope scope, boolean replaces,
     public void put(Object key, @Nullable Object value) {
         if (replaces && evictsAfterOutcome()) {
             evict(key);
-        } else if (replaces || !maySeeUndecidedWrites(scope)) {
+        } else if (replaces || !(maySeeUndecidedWrites(scope) || isPending(key))) {
             store(key, value);
         }
     }
@@ -175,7 +175,7 @@ record GuardedCache(Cache target, @Nullable BranchScope scope, boolean replaces,
             return;
         }
         ScopeCallbacks callbacks = scope.extension(ScopeCallbacks.class).orElseThrow();
-        Runnable release = pending.add(getName(), key);
+        Runnable release = pending.add(scope, getName(), key);
         boolean added = callbacks.addEviction(() -> {
             try {
                 eviction.run();

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
@@ -14,9 +15,11 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheRemove;
@@ -46,6 +49,7 @@ class CacheGuardTest {
 
     private static final String KEY = "key";
 
+    private final AtomicLong nanos = new AtomicLong();
     private final AnnotationConfigApplicationContext context =
             new AnnotationConfigApplicationContext(Caching.class, Values.class);
     private final Values values = context.getBean(Values.class);
@@ -74,7 +78,7 @@ class CacheGuardTest {
     static class Values {
 
         @Cacheable(cacheNames = "values", key = "#p0", unless = "#result == 'skipped'")
-        public String plain(String key, Supplier<String> loader) {
+        public String plain(Object key, Supplier<String> loader) {
             return loader.get();
         }
 
@@ -94,7 +98,7 @@ class CacheGuardTest {
         }
 
         @CacheEvict("values")
-        public void evict(String key) {}
+        public void evict(Object key) {}
 
         @CacheEvict(cacheNames = "values", allEntries = true, beforeInvocation = true)
         public void clear() {}
@@ -135,12 +139,12 @@ class CacheGuardTest {
         }
     }
 
-    private static BranchScope scope(boolean singleTransaction, PrepareMode prepare) {
+    private BranchScope scope(boolean singleTransaction, PrepareMode prepare) {
         BranchScope scope = new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("shop"), false),
                 Duration.ofMinutes(1),
-                System::nanoTime,
+                nanos::get,
                 new TransactionRules(singleTransaction, prepare),
                 OwningCluster.STANDARD);
         if (singleTransaction) {
@@ -229,6 +233,48 @@ class CacheGuardTest {
         callbacks.close();
         ScopeCallbacks.run(List.of(), List.of(callbacks));
         assertThat(List.of(read(read, () -> "new"), read(read, () -> "miss"))).containsOnly("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"evict", "clear", "put", "remove"})
+    void entryOfACallThatNeverFinishesIsCachedAgainAfterTheTimeout(String change) {
+        runIn(scope(true, PrepareMode.ON_REQUEST), () -> change(change));
+
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+
+        assertThat(List.of(read("plain", () -> "new"), read("plain", () -> "miss")))
+                .containsOnly("new");
+        await().until(() ->
+                !context.getBean(CacheGuard.BEAN_NAME, CacheGuard.class).applies());
+    }
+
+    @Test
+    void entryOfAFinishedCallMissesUntilItsOutcomeEvenAfterTheTimeout() {
+        BranchScope scope = scope(true, PrepareMode.ON_REQUEST);
+        runIn(scope, () -> change("evict"));
+        scope.branches().seal();
+        cache.put(KEY, "old");
+
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+
+        assertThat(read("plain", () -> "loaded")).isEqualTo("loaded");
+    }
+
+    @Test
+    void keyThatIsChangedAfterItsEvictionLeavesNothingBehind() {
+        BranchScope scope = scope(true, PrepareMode.ON_REQUEST);
+        List<String> key = new ArrayList<>(List.of(KEY));
+        runIn(scope, () -> values.evict(key));
+        key.clear();
+        values.plain(List.of(KEY), () -> "old");
+
+        ScopeCallbacks callbacks = scope.extension(ScopeCallbacks.class).orElseThrow();
+        callbacks.close();
+        ScopeCallbacks.run(List.of(callbacks), List.of());
+
+        assertThat(context.getBean(CacheGuard.BEAN_NAME, CacheGuard.class).applies())
+                .isFalse();
+        assertThat(values.plain(List.of(KEY), () -> "new")).isEqualTo("new");
     }
 
     @Test
