@@ -4,12 +4,13 @@ import dev.concordat.participant.internal.adapter.resilience4j.BulkheadPostProce
 import dev.concordat.participant.internal.adapter.springcloud.CircuitBreakerPostProcessor;
 import dev.concordat.participant.internal.spring.properties.ThreadsProperties;
 import dev.concordat.participant.internal.spring.threads.AsyncPostProcessor;
+import dev.concordat.participant.internal.spring.threads.ExcludedExecutors;
 import dev.concordat.participant.internal.spring.threads.ExecutorPostProcessor;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import io.github.resilience4j.common.bulkhead.configuration.CommonThreadPoolBulkheadConfigurationProperties;
 import io.github.resilience4j.core.ContextPropagator;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -33,17 +34,21 @@ class ThreadsAutoConfiguration {
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ExecutorPostProcessor concordatExecutorPostProcessor(
-            ObjectProvider<ThreadsProperties> properties, Environment environment) {
+            ConfigurableBeanFactory beans, Environment environment) {
         return new ExecutorPostProcessor(
-                () -> properties.getObject().excludedExecutors(),
-                StrictMode.of(environment).strict());
+                excludedExecutors(beans)::names, StrictMode.of(environment).strict());
     }
 
     @Bean
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AsyncPostProcessor concordatAsyncPostProcessor() {
-        return new AsyncPostProcessor();
+    static AsyncPostProcessor concordatAsyncPostProcessor(ConfigurableBeanFactory beans) {
+        return new AsyncPostProcessor(excludedExecutors(beans)::isExcluded);
+    }
+
+    private static ExcludedExecutors excludedExecutors(ConfigurableBeanFactory beans) {
+        return new ExcludedExecutors(
+                beans, () -> beans.getBean(ThreadsProperties.class).excludedExecutors());
     }
 
     @Configuration(proxyBeanMethods = false)

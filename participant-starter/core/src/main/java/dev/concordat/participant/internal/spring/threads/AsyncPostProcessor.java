@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,13 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
 
     private static final String SNAPSHOT_ATTRIBUTE = AsyncPostProcessor.class.getName();
 
+    private final Predicate<MethodInvocation> excluded;
+
+    /** Creates a post-processor under which the calls that match run outside any transaction. */
+    public AsyncPostProcessor(Predicate<MethodInvocation> excluded) {
+        this.excluded = excluded;
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof Advised advised) {
@@ -37,7 +45,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
     }
 
     /** Also searches nested proxies, which occur if the order of {@code @EnableAsync} was changed. */
-    private static void instrument(Advised advised, String name) {
+    private void instrument(Advised advised, String name) {
         Advisor[] advisors = advised.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
             if (advisors[i].getAdvice() instanceof AsyncExecutionInterceptor
@@ -51,7 +59,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
         }
     }
 
-    private static void surround(Advised advised, String name, Advisor async, int position) {
+    private void surround(Advised advised, String name, Advisor async, int position) {
         if (advised.isFrozen()) {
             throw new IllegalStateException("Bean '" + name
                     + "' has a frozen @Async proxy, so global transactions cannot be propagated through it. Do"
@@ -67,12 +75,18 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
     }
 
     /** Captures the context on the caller's thread. */
-    private static final class CaptureInterceptor implements MethodInterceptor {
+    private final class CaptureInterceptor implements MethodInterceptor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             if (!(call instanceof ProxyMethodInvocation invocation)) {
                 return call.proceed();
+            }
+            if (excluded.test(call)) {
+                try (BranchScope.Binding binding = BranchScope.bindNone()) {
+                    invocation.setUserAttribute(SNAPSHOT_ATTRIBUTE, Handover.capture());
+                    return call.proceed();
+                }
             }
             Optional<CapturedContext> captured =
                     CapturedContext.capture(returnsFuture(call) ? Delivery.AFTER_END : Delivery.NONE);

@@ -58,7 +58,7 @@ class AsyncEdgeCasesTest {
     private Desk desk(Executor executor) {
         ProxyFactory factory = new ProxyFactory(new FailingDesk());
         factory.addAdvisor(new AsyncAnnotationAdvisor(new TaskExecutorAdapter(executor), null));
-        return (Desk) new AsyncPostProcessor().postProcessAfterInitialization(factory.getProxy(), "desk");
+        return (Desk) new AsyncPostProcessor(call -> false).postProcessAfterInitialization(factory.getProxy(), "desk");
     }
 
     @Test

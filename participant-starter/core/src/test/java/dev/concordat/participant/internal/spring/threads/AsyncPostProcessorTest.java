@@ -47,7 +47,7 @@ class AsyncPostProcessorTest {
         }
     }
 
-    private final AsyncPostProcessor processor = new AsyncPostProcessor();
+    private final AsyncPostProcessor processor = new AsyncPostProcessor(call -> false);
     private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
