@@ -44,6 +44,7 @@ class LinkageTest {
                         "TomcatPool",
                         "FilterBypass$Druid",
                         "CheckedCompletion",
+                        "DsTx*",
                         "DynamicDataSourcePostProcessor",
                         "InitScriptInterceptor",
                         "RouterInterceptor",

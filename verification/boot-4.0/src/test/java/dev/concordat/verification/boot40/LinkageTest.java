@@ -35,6 +35,7 @@ class LinkageTest {
                         "TomcatPool",
                         "FilterBypass$Druid",
                         "CheckedCompletion",
+                        "DsTx*",
                         "DynamicDataSourcePostProcessor",
                         "InitScriptInterceptor",
                         "RouterInterceptor",

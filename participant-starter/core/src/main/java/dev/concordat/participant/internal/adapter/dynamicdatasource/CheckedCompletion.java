@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports a refused commit or rollback to {@code @DSTransactional} as an {@link SQLException}. After any other exception it
- * skips its remaining connections, which would keep their row locks and never return to their pools.
+ * skips its remaining connections, which would keep their row locks and never return to their pools. A commit also defers the
+ * {@linkplain DsTxSynchronizations synchronizations}.
  */
 final class CheckedCompletion implements InvocationHandler {
 
@@ -42,9 +43,15 @@ final class CheckedCompletion implements InvocationHandler {
         if (method.getName().equals("equals") && arguments != null) {
             return proxy == arguments[0];
         }
+        if (method.getName().equals("commit")) {
+            DsTxSynchronizations.defer();
+        }
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
+            if (COMPLETING.contains(method.getName())) {
+                DsTxSynchronizations.discard();
+            }
             if (e.getTargetException() instanceof RuntimeException refused && COMPLETING.contains(method.getName())) {
                 throw new SQLException(refused.getMessage(), refused);
             }

@@ -82,6 +82,13 @@ public final class ScopeCallbacks implements ScopeExtension {
                         DeferredSynchronization.candidates(), callback -> replacementOf(callbacks.addEntry(callback))));
     }
 
+    /** Takes over a synchronization of a transaction that Spring does not manage, and returns the one to register instead. */
+    public synchronized TransactionSynchronization takeOver(TransactionSynchronization callback) {
+        return !closed && SynchronizationClassifier.needsOutcome(callback)
+                ? replacementOf(addEntry(callback))
+                : callback;
+    }
+
     private static DeferredSynchronization replacementOf(Entry entry) {
         return new DeferredSynchronization(entry.callback.delegate(), status -> {
             entry.kept = status == TransactionSynchronization.STATUS_COMMITTED;
