@@ -22,11 +22,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.dubbo.common.URL;
 import org.apache.dubbo.common.stream.StreamObserver;
+import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.config.annotation.DubboReference;
 import org.apache.dubbo.rpc.RpcContext;
 import org.apache.dubbo.rpc.RpcException;
+import org.apache.dubbo.rpc.RpcStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -263,6 +267,43 @@ class DubboTest {
         assertThat(items(stock)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void aCallOverTheExecutesLimitFailsOver(String protocol) {
+        Stock any = shop.refer(both(protocol), "loadbalance", "roundrobin");
+
+        atTheLimit(protocol, () -> List.of("a", "b", "c").forEach(item -> commit(DEFAULTS, () -> any.add(item))));
+
+        assertThat(items(stock)).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void aCallOverTheExecutesLimitFailsAloneAndKeepsTheLimit(String protocol) {
+        Stock remote = shop.refer(stock.url(protocol));
+
+        commit(DEFAULTS, () -> {
+            remote.add("kept");
+            atTheLimit(protocol, () -> assertThatThrownBy(() -> remote.add("rejected"))
+                    .isInstanceOf(RpcException.class)
+                    .hasMessageContaining("executes"));
+        });
+
+        assertThat(items(stock)).containsExactly("kept");
+        assertNoCallIsCounted(protocol);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void aCallThatMissesItsHolderKeepsTheExecutesLimit(String protocol) {
+        Stock holder = shop.refer(otherStock.url(protocol));
+        Stock any = shop.refer(both(protocol), "loadbalance", "roundrobin");
+
+        commit(DEFAULTS, () -> List.of(holder, any, any).forEach(remote -> remote.add("plain")));
+
+        assertNoCallIsCounted(protocol);
+    }
+
     @Test
     void aMockDoesNotHideATimeout() {
         Stock remote = shop.refer(stock.url("dubbo"), "timeout", "300", "retries", "0", "mock", "return mocked");
@@ -430,6 +471,31 @@ class DubboTest {
         });
 
         assertThat(items(stock)).containsExactlyInAnyOrder("before", "new", "new", "during");
+    }
+
+    private URL exportedUrl(String protocol) {
+        ServiceConfig<?> service = stock.bean(ServiceConfig.class);
+        return service.getExportedUrls().stream()
+                .filter(url -> url.getProtocol().equals(protocol))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Takes all places of the first instance's {@code executes} limit while the work runs. */
+    private void atTheLimit(String protocol, Runnable work) {
+        URL url = exportedUrl(protocol);
+        IntStream.range(0, StockService.EXECUTES).forEach(place -> RpcStatus.beginCount(url, "add"));
+        try {
+            work.run();
+        } finally {
+            IntStream.range(0, StockService.EXECUTES).forEach(place -> RpcStatus.endCount(url, "add", 0, true));
+        }
+    }
+
+    private void assertNoCallIsCounted(String protocol) {
+        RpcStatus calls = RpcStatus.getStatus(exportedUrl(protocol), "add");
+        await().until(() -> calls.getActive() <= 0);
+        assertThat(calls.getActive()).isZero();
     }
 
     private static void addIgnoringFailure(Stock remote, String request) {

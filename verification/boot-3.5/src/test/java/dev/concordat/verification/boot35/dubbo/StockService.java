@@ -14,8 +14,10 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
-@DubboService
+@DubboService(executes = StockService.EXECUTES)
 public class StockService implements Stock {
+
+    static final int EXECUTES = 100;
 
     /** The first call of {@code "slow"} takes the permit, and waits for {@link #resume}. */
     final Semaphore stall = new Semaphore(0);

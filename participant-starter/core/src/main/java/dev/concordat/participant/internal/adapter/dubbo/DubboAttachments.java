@@ -20,6 +20,9 @@ final class DubboAttachments {
     /** The last part of a problem's type. */
     static final String PROBLEM = "concordat-problem";
 
+    /** Present if a filter of the provider has thrown the result's exception, after which Dubbo would fail over. */
+    static final String THROWN = "concordat-thrown";
+
     /** The instance that returns {@link #HELD_ELSEWHERE}. */
     static final String INSTANCE = "concordat-instance";
 

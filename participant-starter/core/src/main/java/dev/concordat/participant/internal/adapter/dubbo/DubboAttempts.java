@@ -112,6 +112,8 @@ final class DubboAttempts {
         }
         boolean failsOver = ((AsyncRpcResult) result).getResponseFuture().isDone()
                 && DubboTarget.clusterOf(reference).equals("failover");
+        // Read first, because recording removes the attachments.
+        boolean thrown = failsOver && hasResponse(result) && result.getAttachment(DubboAttachments.THROWN) != null;
         result.whenCompleteWithContext((response, failure) -> {
             if (failure == null) {
                 record(call, target, response);
@@ -119,6 +121,9 @@ final class DubboAttempts {
                 call.onNoResponse(describe(failure));
             }
         });
+        if (thrown && hasResponse(result) && result.getException() instanceof RpcException rejected) {
+            throw rejected;
+        }
         if (failsOver && isOverload(result)) {
             // An instance that shuts down responds like this while it is still registered.
             throw new RpcException(
@@ -127,8 +132,12 @@ final class DubboAttempts {
         return result;
     }
 
+    private static boolean hasResponse(Result completed) {
+        return !((AsyncRpcResult) completed).getResponseFuture().isCompletedExceptionally();
+    }
+
     private static boolean isOverload(Result result) {
-        return !((AsyncRpcResult) result).getResponseFuture().isCompletedExceptionally()
+        return hasResponse(result)
                 && result.getException() instanceof BranchRefusedException refused
                 && refused.isOverload();
     }

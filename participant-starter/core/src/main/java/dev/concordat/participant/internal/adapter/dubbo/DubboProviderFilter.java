@@ -32,6 +32,7 @@ import org.apache.dubbo.rpc.Invocation;
 import org.apache.dubbo.rpc.Invoker;
 import org.apache.dubbo.rpc.Result;
 import org.apache.dubbo.rpc.RpcContext;
+import org.apache.dubbo.rpc.RpcException;
 import org.apache.dubbo.rpc.model.ModuleModel;
 
 /**
@@ -63,7 +64,6 @@ public final class DubboProviderFilter implements Filter {
         }
         DubboAttachments received = DubboAttachments.takeFrom(invocation.getObjectAttachments());
         DubboAttachments.removeFrom(RpcContext.getServerAttachment().getObjectAttachments());
-        AsyncRpcResult result;
         try {
             Optional<IncomingCall> call = open(found, received, invocation);
             if (call.isEmpty()) {
@@ -71,10 +71,19 @@ public final class DubboProviderFilter implements Filter {
                     return service.invoke(invocation);
                 }
             }
-            result = run(call.get(), service, invocation);
+            return forProtocol(run(call.get(), service, invocation), service, invocation);
         } catch (CallRejectedException e) {
-            result = reject(found, e.problem(), invocation);
+            throw rejection(e, reject(found, e.problem(), invocation), service, invocation);
         }
+    }
+
+    private static RpcException rejection(
+            Throwable cause, AppResponse response, Invoker<?> service, Invocation invocation) {
+        AsyncRpcResult result = AsyncRpcResult.newDefaultAsyncResult(response, invocation);
+        return new DubboRejectionProtocol.Rejection(cause, forProtocol(result, service, invocation));
+    }
+
+    private static Result forProtocol(AsyncRpcResult result, Invoker<?> service, Invocation invocation) {
         return TRIPLE.contains(service.getUrl().getProtocol()) ? new DubboTripleResult(result, invocation) : result;
     }
 
@@ -147,7 +156,7 @@ public final class DubboProviderFilter implements Filter {
         }
     }
 
-    private static AsyncRpcResult reject(DubboContext context, Problem problem, Invocation invocation) {
+    private static AppResponse reject(DubboContext context, Problem problem, Invocation invocation) {
         AppResponse response = new AppResponse(invocation);
         setProblem(response, problem);
         if (problem.slug().equals(FORWARDED)) {
@@ -157,7 +166,7 @@ public final class DubboProviderFilter implements Filter {
             attach(response, problem.rejectionHeaders());
         }
         context.incoming().ifPresent(calls -> response.setAttachment(DubboAttachments.INSTANCE, calls.instance()));
-        return AsyncRpcResult.newDefaultAsyncResult(response, invocation);
+        return response;
     }
 
     private AsyncRpcResult run(IncomingCall call, Invoker<?> service, Invocation invocation) {
@@ -167,7 +176,7 @@ public final class DubboProviderFilter implements Filter {
             result = (AsyncRpcResult) service.invoke(invocation);
         } catch (RuntimeException | Error e) {
             // Dubbo would respond without attachments, and the caller could not rule out prepared work.
-            result = AsyncRpcResult.newDefaultAsyncResult(e, invocation);
+            throw rejection(e, finishThrown(call, e, invocation), service, invocation);
         }
         CompletableFuture<AppResponse> response =
                 result.getResponseFuture().exceptionally(failure -> new AppResponse(failure));
@@ -178,6 +187,19 @@ public final class DubboProviderFilter implements Filter {
             result.setResponseFuture(response.thenApplyAsync(completed -> finish(call, completed), finisher));
         }
         return result;
+    }
+
+    /** Reports the exception of a filter as text, like Dubbo, because the consumer may be unable to deserialize it. */
+    private AppResponse finishThrown(IncomingCall call, Throwable thrown, Invocation invocation) {
+        AppResponse response = new AppResponse(invocation);
+        response.setException(thrown);
+        finish(call, response);
+        if (response.getAttachment(DubboAttachments.PROBLEM) == null) {
+            int code = thrown instanceof RpcException rpc ? rpc.getCode() : RpcException.UNKNOWN_EXCEPTION;
+            response.setException(new RpcException(code, thrown.toString()));
+            response.setAttachment(DubboAttachments.THROWN, "true");
+        }
+        return response;
     }
 
     private AppResponse finish(IncomingCall call, AppResponse response) {
