@@ -27,7 +27,7 @@ public final class MySqlDialect implements Dialect {
 
     @Override
     public String products() {
-        return "MySQL 8.4 or later, MariaDB 10.11 or later";
+        return "MySQL 8.0.30 or later, MariaDB 10.11 or later";
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,7 @@ record ServerVariables(Map<String, String> values) {
             "show variables where variable_name in ('version', 'version_comment', 'wsrep_on', 'aurora_version',"
                     + " 'xa_detach_on_prepare', 'transaction_isolation', 'tx_isolation', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog')";
 
-    private static final Pattern VERSION = Pattern.compile("(?:5\\.5\\.5-)?(\\d+)\\.(\\d+)");
+    private static final Pattern VERSION = Pattern.compile("(?:5\\.5\\.5-)?(\\d+\\.\\d+\\.\\d+)");
     private static final Pattern WITHOUT_XA = Pattern.compile(
             "TiDB|Vitess|PlanetScale|SingleStore|MemSQL|Doris|StarRocks|Dolt", Pattern.CASE_INSENSITIVE);
 
@@ -56,21 +57,23 @@ record ServerVariables(Map<String, String> values) {
 
     private Optional<Diagnosis> checkVersion() {
         boolean mariaDb = get("version").contains("MariaDB");
-        int major = mariaDb ? 10 : 8;
-        int minor = mariaDb ? 11 : 4;
+        // MySQL's XA transactions survive a crash together with the binary log only from 8.0.30 on.
+        String oldest = mariaDb ? "10.11" : "8.0.30";
         Matcher version = VERSION.matcher(get("version"));
-        if (!version.lookingAt()) {
-            return Optional.empty();
-        }
-        int actualMajor = Integer.parseInt(version.group(1));
-        if (actualMajor > major || (actualMajor == major && Integer.parseInt(version.group(2)) >= minor)) {
+        if (!version.lookingAt() || Arrays.compare(numbers(version.group(1)), numbers(oldest)) >= 0) {
             return Optional.empty();
         }
         String product = mariaDb ? "MariaDB " : "MySQL ";
         return Optional.of(new Diagnosis(
-                "the server is " + product + actualMajor + "." + version.group(2) + ", and global transactions need "
-                        + product + major + "." + minor + " or later",
+                "the server is " + product + version.group(1) + ", and global transactions need " + product + oldest
+                        + " or later",
                 "Upgrade the server."));
+    }
+
+    private static int[] numbers(String version) {
+        return Arrays.stream(version.split("\\.", -1))
+                .mapToInt(Integer::parseInt)
+                .toArray();
     }
 
     /** Returns the settings with which a crash can lose a prepared or committed branch. */

@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerVariablesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"8.4.2", "9.6.0-commercial", "10.11.6-MariaDB-log", "5.5.5-11.4.5-MariaDB"})
+    @ValueSource(
+            strings = {"8.0.30", "8.0.36-28", "8.4.2", "9.6.0-commercial", "10.11.6-MariaDB-log", "5.5.5-11.4.5-MariaDB"
+            })
     void acceptsSupportedVersions(String version) {
         assertThat(new ServerVariables(Map.of("version", version, "wsrep_on", "OFF")).findings())
                 .isEmpty();
@@ -20,7 +22,8 @@ class ServerVariablesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "version,8.0.40,MySQL 8.4 or later",
+        "version,8.0.29,MySQL 8.0.30 or later",
+        "version,5.7.44-log,MySQL 8.0.30 or later",
         "version,10.6.18-MariaDB,MariaDB 10.11 or later",
         "version,8.0.11-TiDB-v7.5.0,TiDB",
         "wsrep_on,ON,Galera",
