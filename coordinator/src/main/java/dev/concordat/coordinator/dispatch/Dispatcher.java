@@ -231,6 +231,14 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     private void submit(Term originTerm, DeliveryPlan.Report report) {
+        if (report.command() instanceof Command.ReportHazard hazard) {
+            log.atError()
+                    .addKeyValue("transaction", hazard.id())
+                    .addKeyValue("branch", hazard.branch())
+                    .log(
+                            "A branch is lost or cannot be cancelled, so its transaction may be incomplete (hazard). Run 'show'"
+                                    + " for the transaction, repair the data, and then run 'retry' or 'resolve'");
+        }
         boolean unblocksWork = report.command() instanceof Command.Acknowledge acknowledge
                 && (latestState.locks().isHolder(acknowledge.id()) || blocksStep(acknowledge));
         CompletableFuture<Reply> recorded = unblocksWork || hasCompletionWaiters.getAsBoolean()

@@ -38,8 +38,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @Tag("long")
+@ResourceLock("applications")
 class DispatcherTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -343,6 +348,17 @@ class DispatcherTest {
 
         assertThat(reported).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
                 .isInstanceOf(Committing.class));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void logsALostBranchAsAnErrorWithTheNextStep(CapturedOutput output) {
+        gateway.scripts.put("http://localhost:2", ScriptedGateway.returning("hazard"));
+        dispatcher.onLeaderReady(core.applied());
+
+        watched(core.id(), prepared("1", "bank-b"), prepared("2", "bank-a"));
+
+        await().untilAsserted(() -> assertThat(output).containsPattern("ERROR.*A branch is lost.*'resolve'"));
     }
 
     @Test

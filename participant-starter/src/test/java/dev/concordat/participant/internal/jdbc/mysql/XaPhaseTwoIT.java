@@ -124,13 +124,14 @@ class XaPhaseTwoIT {
     }
 
     @Test
-    void branchThatWasRolledBackByHandIsAHazard() {
+    void branchThatWasRolledBackByHandIsAHazard(CapturedOutput output) {
         BranchKey prepared = fixture.prepare("a");
         Gid gid = new Gid(XaFixture.OWNER, prepared, Xid.GID_TIMEOUT);
         fixture.plain.execute(
                 "xa rollback " + Xid.of(gid, fixture.database.name()).sql());
 
         assertThat(fixture.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.HAZARD);
+        assertThat(output).containsPattern("ERROR.*is lost.*'resolve'.*" + prepared.transaction());
     }
 
     @Test

@@ -83,6 +83,14 @@ public class ResourceRouter {
     private OrderResult afterCommit(BranchKey branch, CommitOutcome outcome) {
         if (outcome.result() == CommitResult.DONE) {
             notifyListeners(branch, true);
+        } else if (outcome.result() == CommitResult.HAZARD) {
+            LOG.error(
+                    "A branch of a committed transaction is lost, so its writes may be missing (hazard). Run the coordinator's"
+                            + " 'show' command for the transaction, repair the data, and then run 'resolve',"
+                            + " transaction={}, branch={}, problem={}",
+                    branch.transaction(),
+                    branch.branch(),
+                    outcome.detail());
         }
         return new OrderResult(outcome.result(), outcome.detail());
     }
