@@ -38,12 +38,12 @@ public final class ParticipatingDatabase {
     private final AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
     private final Runnable reconnect;
     private final AtomicBoolean unreachable = new AtomicBoolean();
-    private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime());
+    private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime(), false);
     private volatile boolean wasPrimary;
     private volatile boolean draining;
 
     /** The result of the last scan: whether this participant may have prepared branches, and all gids on the server. */
-    private record ScanResult(boolean mayHaveBranches, Set<String> gids, long nanos) {}
+    private record ScanResult(boolean mayHaveBranches, Set<String> gids, long nanos, boolean failed) {}
 
     /**
      * Creates a database whose identity is not known yet.
@@ -223,7 +223,15 @@ public final class ParticipatingDatabase {
     /** Records the gids that a scan has just found on the server; null if the scan failed. */
     public void recordScan(@Nullable Collection<String> gids) {
         lastScan = new ScanResult(
-                gids == null || resource.ownsAny(gids), gids == null ? Set.of() : Set.copyOf(gids), System.nanoTime());
+                gids == null || resource.ownsAny(gids),
+                gids == null ? Set.of() : Set.copyOf(gids),
+                System.nanoTime(),
+                gids == null);
+    }
+
+    /** Whether the last scan has failed, so that the database is probably unreachable. */
+    public boolean hasFailedScan() {
+        return lastScan.failed();
     }
 
     /** Runs the deferred callbacks of branches that, according to the last scan, other instances have finished. */

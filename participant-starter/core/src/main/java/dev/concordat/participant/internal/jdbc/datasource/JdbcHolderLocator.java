@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.ExpiringCache;
@@ -11,12 +12,14 @@ import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
 
 /**
  * Finds the instance that holds a local transaction open. The database sessions reveal the instance's name, and the
@@ -82,11 +85,40 @@ public final class JdbcHolderLocator implements HolderLocator {
 
     @Override
     public Optional<Holder> findRemoteHolder(TransactionId transaction) {
-        for (DatabaseEntry entry : entries()) {
-            Optional<String> sessionMark = entry.database().resource().findRemoteHolder(transaction);
-            if (sessionMark.isPresent()) {
-                return Optional.of(holder(sessionMark.get()));
+        return search(transaction, false);
+    }
+
+    /**
+     * If the list names no instance of this participant, no earlier work is held here. Only a concurrent first call could be
+     * missed, and such calls can reach two instances anyway.
+     */
+    @Override
+    public Optional<Holder> findRemoteHolder(TransactionId transaction, HolderList list) {
+        return search(transaction, list.instancesOf(participant).isEmpty());
+    }
+
+    /** Queries the unreachable databases last, because each takes the whole connection timeout. */
+    private Optional<Holder> search(TransactionId transaction, boolean maySkipUnreachable) {
+        List<ParticipatingDatabase> databases = new ArrayList<>();
+        List<ParticipatingDatabase> unreachable = new ArrayList<>();
+        entries().forEach(entry -> (entry.database().hasFailedScan() ? unreachable : databases).add(entry.database()));
+        if (!maySkipUnreachable) {
+            databases.addAll(unreachable);
+        }
+        DataAccessException failure = null;
+        for (ParticipatingDatabase database : databases) {
+            try {
+                Optional<String> sessionMark = database.resource().findRemoteHolder(transaction);
+                if (sessionMark.isPresent()) {
+                    return Optional.of(holder(sessionMark.get()));
+                }
+            } catch (DataAccessException e) {
+                LOG.debug("Could not search a database for the holder, dataSource={}", database.source(), e);
+                failure = e;
             }
+        }
+        if (failure != null && !maySkipUnreachable) {
+            throw failure;
         }
         return Optional.empty();
     }

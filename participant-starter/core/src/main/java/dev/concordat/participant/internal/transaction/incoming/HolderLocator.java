@@ -31,13 +31,19 @@ public interface HolderLocator {
      */
     Optional<Holder> findRemoteHolder(TransactionId transaction);
 
+    /** Like {@link #findRemoteHolder(TransactionId)}, but may skip an unreachable database if the caller's list allows that. */
+    default Optional<Holder> findRemoteHolder(TransactionId transaction, HolderList list) {
+        return findRemoteHolder(transaction);
+    }
+
     /** Returns the instance that must handle this call, or empty if this one may. */
     default Optional<Holder> findOtherHolder(TransactionHeader header, CallParameters parameters) {
         boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST || mayHold();
         HolderList list = parameters.holderList();
-        return !mayBeHeld || (list != null && isOnlyCandidate(list)) || isHeldLocally(header.transaction())
-                ? Optional.empty()
-                : findRemoteHolder(header.transaction());
+        if (!mayBeHeld || (list != null && isOnlyCandidate(list)) || isHeldLocally(header.transaction())) {
+            return Optional.empty();
+        }
+        return list == null ? findRemoteHolder(header.transaction()) : findRemoteHolder(header.transaction(), list);
     }
 
     /** Returns whether the caller's list shows that no other instance holds the transaction. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
@@ -31,6 +32,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 
 /**
  * Tests locating the instance that holds a transaction. Database sessions name the instance, and the coordinators know
@@ -47,6 +50,7 @@ class JdbcHolderLocatorTest {
     private final CoordinatorClient coordinators = mock();
     private final ParticipantDirectory participants = mock();
     private final JdbcHolderLocator holders = holders(PrepareMode.ON_REQUEST);
+    private final DatabaseEntry reachable;
 
     JdbcHolderLocatorTest() {
         ParticipatingDatabase database = mock();
@@ -54,8 +58,8 @@ class JdbcHolderLocatorTest {
         when(resource.held()).thenReturn(held);
         when(held.instance()).thenReturn("i-1");
         when(resource.findRemoteHolder(ID)).thenReturn(Optional.of("i-2"));
-        when(dataSources.entries())
-                .thenReturn(List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class))));
+        reachable = new DatabaseEntry(mock(), database, mock(DatabaseChecker.class));
+        when(dataSources.entries()).thenReturn(List.of(reachable));
     }
 
     private JdbcHolderLocator holders(PrepareMode prepare) {
@@ -151,5 +155,29 @@ class JdbcHolderLocatorTest {
         assertThat(holders.findListedHolder(new HolderList(List.of("bank/i-2", "bank/i-3"), true)))
                 .isEmpty();
         verify(resource, never()).findRemoteHolder(ID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unreachableDatabaseFailsOnlyCallsWhoseEarlierWorkItMayHold(boolean known) {
+        JdbcResource down = mock();
+        ParticipatingDatabase database = mock();
+        when(database.resource()).thenReturn(down);
+        when(database.hasFailedScan()).thenReturn(known);
+        when(down.held()).thenReturn(held);
+        when(down.findRemoteHolder(ID)).thenThrow(new CannotGetJdbcConnectionException("down"));
+        List<DatabaseEntry> both = List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class)), reachable);
+        when(dataSources.entries()).thenReturn(both);
+        TransactionHeader call = new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2"));
+        CallParameters first = new CallParameters(true, null, new HolderList(List.of("shop/i-3"), false), null);
+        CallParameters later = new CallParameters(true, null, new HolderList(List.of("bank/i-2"), false), null);
+
+        assertThat(holders.findOtherHolder(call, later)).contains(new Holder("i-2", null));
+        when(resource.findRemoteHolder(ID)).thenReturn(Optional.empty());
+        assertThat(holders.findOtherHolder(call, first)).isEmpty();
+
+        verify(down, times(known ? 0 : 2)).findRemoteHolder(ID);
+        assertThatThrownBy(() -> holders.findOtherHolder(call, later)).hasMessage("down");
+        assertThatThrownBy(() -> holders.findRemoteHolder(ID)).hasMessage("down");
     }
 }
