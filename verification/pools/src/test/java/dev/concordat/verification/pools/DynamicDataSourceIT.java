@@ -223,6 +223,25 @@ class DynamicDataSourceIT {
             remove("copy_1");
         }
 
+        @Test
+        void removedSourceWithAReadOnlyAccountKeepsNoConnection() {
+            Database owner = source("account");
+            String reader = "r" + owner.user();
+            MySqlServer.shared()
+                    .execute(
+                            "create user " + reader + " identified by 'r'",
+                            "grant select on " + owner.name() + ".* to " + reader);
+            Database reports = new Database(owner.name(), owner.url(), reader, "r");
+            admin.add("reports", reports);
+            notes.global(() ->
+                    notes.on("reports", () -> assertThat(notes.find("none")).isEmpty()));
+
+            remove("reports");
+
+            eventually(() -> assertThat(RoutedDatabases.jdbc(reports).queryForList("show processlist"))
+                    .hasSize(1));
+        }
+
         private void remove(String key) {
             admin.router().removeDataSource(key);
             context.getBean(DataSourceRegistry.class).checkDatabases();

@@ -108,6 +108,7 @@ public final class Databases {
 
     /** Removes a database whose branches are finished through another entry. */
     public void remove(ParticipatingDatabase database) {
+        readers.remove(database);
         all.remove(database);
     }
 

@@ -92,11 +92,21 @@ final class DatabaseEntries {
         List<DatabaseEntry> taken = duplicates.stream()
                 .filter(entry -> !entry.connections().isApplicationPoolClosed())
                 .toList();
-        duplicates.clear();
+        duplicates.removeAll(taken);
+        return taken;
+    }
+
+    /** Like {@link #takeDuplicates}, for those whose pools the application has closed. */
+    List<DatabaseEntry> takeClosedDuplicates() {
+        List<DatabaseEntry> taken = duplicates.stream()
+                .filter(entry -> entry.connections().isApplicationPoolClosed())
+                .toList();
+        duplicates.removeAll(taken);
         return taken;
     }
 
     void remove(DatabaseEntry entry) {
+        readers.remove(entry);
         entries.remove(entry);
         pending.remove(entry);
         databases.remove(entry.database());

@@ -206,6 +206,8 @@ final class DatabaseEntryStartup {
     /** Initializes the databases that have become reachable as a primary, and repeats the trials that have failed. */
     void initializePending() {
         untried.keySet().removeIf(entry -> !entries.contains(entry));
+        classified.removeIf(
+                entry -> !entries.contains(entry) && !entries.readers().contains(entry));
         for (DatabaseEntry entry : List.copyOf(untried.keySet())) {
             if (failedTrials.containsKey(entry.source())) {
                 try {

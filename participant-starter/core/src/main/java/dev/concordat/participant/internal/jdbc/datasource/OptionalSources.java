@@ -57,15 +57,24 @@ final class OptionalSources {
             return;
         }
         for (DatabaseEntry entry : entries.all()) {
-            DataSource source = poolOf(entry);
-            if (refusals.containsKey(source) && entry.connections().isApplicationPoolClosed() && !hasBranches(entry)) {
+            if (isRemoved(entry) && !hasBranches(entry)) {
                 entries.takeDuplicates().forEach(register);
-                entry.held().close();
-                entries.remove(entry);
-                refusals.remove(source);
-                LOG.info("A removed source no longer participates, dataSource={}", entry.source());
+                retire(entry);
             }
         }
+        entries.readers().stream().filter(this::isRemoved).forEach(this::retire);
+        entries.takeClosedDuplicates().forEach(duplicate -> refusals.remove(poolOf(duplicate)));
+    }
+
+    private boolean isRemoved(DatabaseEntry entry) {
+        return refusals.containsKey(poolOf(entry)) && entry.connections().isApplicationPoolClosed();
+    }
+
+    private void retire(DatabaseEntry entry) {
+        entry.held().close();
+        entries.remove(entry);
+        refusals.remove(poolOf(entry));
+        LOG.info("A removed source no longer participates, dataSource={}", entry.source());
     }
 
     /** The database of a removed source may be gone for good. Orders for its branches are retried until it is added again. */
