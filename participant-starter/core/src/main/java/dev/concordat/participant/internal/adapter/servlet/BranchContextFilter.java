@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
@@ -20,8 +21,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionException;
 import org.springframework.web.context.request.async.WebAsyncUtils;
 import org.springframework.web.filter.OncePerRequestFilter;
+import org.springframework.web.util.DisconnectedClientHelper;
 import org.springframework.web.util.WebUtils;
 
 /**
@@ -149,16 +152,33 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             if (request.isAsyncStarted()) {
                 response.call().markAsync();
             } else {
-                response.finish(!returned, problem(request));
+                Throwable handled = handledException(request);
+                if (handled != null && isMistakenForDisconnect(handled, response)) {
+                    response.scope()
+                            .branches()
+                            .local()
+                            .recordRollback(new LocalWork("a handler that has failed", false));
+                }
+                response.finish(!returned, handled == null ? null : handled.toString());
             }
         }
     }
 
     /** Returns the exception that a Spring MVC exception handler has converted into a response, if any. */
-    private static @Nullable String problem(HttpServletRequest request) {
+    private static @Nullable Throwable handledException(HttpServletRequest request) {
         return request.getAttribute("org.springframework.web.servlet.DispatcherServlet.EXCEPTION")
                         instanceof Throwable thrown
-                ? thrown.toString()
+                ? thrown
                 : null;
+    }
+
+    /**
+     * Spring MVC takes any {@code EOFException} for a client that has left, also one from a cache or a third party, and then
+     * leaves the status at 200. A local transaction's failure has been recorded already if it counts.
+     */
+    private static boolean isMistakenForDisconnect(Throwable handled, BranchesResponse response) {
+        return response.isEmptySuccess()
+                && !(handled instanceof TransactionException)
+                && DisconnectedClientHelper.isClientDisconnectedException(handled);
     }
 }

@@ -86,6 +86,10 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         }
     }
 
+    boolean isEmptySuccess() {
+        return getStatus() == SC_OK && buffer.getContentSize() == 0;
+    }
+
     private void writeHeader(boolean failed, int status, @Nullable String problem) {
         Map<String, String> fields = call.finishWithHeaders(failed, status, problem);
         if (fields.isEmpty()) {

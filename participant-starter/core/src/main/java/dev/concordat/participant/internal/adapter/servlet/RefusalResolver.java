@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.participant.internal.transaction.incoming.RefusalLog;
 import dev.concordat.participant.internal.transaction.incoming.RefusalResponse;
 import jakarta.servlet.http.HttpServletRequest;
@@ -15,7 +16,7 @@ import org.springframework.web.servlet.ModelAndView;
 /**
  * Responds with the reason when the work of a call in a global transaction was refused. It runs before the
  * application's exception handlers, so that a catch-all handler cannot hide from the caller that nothing was done.
- * Requests outside global transactions are left to the application.
+ * For the same reason it records {@link ConnectionFailures}. Requests outside global transactions are left to the application.
  */
 public final class RefusalResolver implements HandlerExceptionResolver, Ordered {
 
@@ -29,6 +30,7 @@ public final class RefusalResolver implements HandlerExceptionResolver, Ordered 
     @Override
     public @Nullable ModelAndView resolveException(
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception thrown) {
+        ConnectionFailures.onHandlerException(thrown);
         Optional<RefusalResponse> refused = RefusalResponse.from(thrown);
         if (!BranchContextFilter.isInTransaction(request) || refused.isEmpty() || response.isCommitted()) {
             return null;

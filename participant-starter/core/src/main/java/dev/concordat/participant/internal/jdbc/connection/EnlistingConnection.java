@@ -248,6 +248,8 @@ public final class EnlistingConnection extends InterceptingConnection implements
                 return InterceptingStatement.wrap(type, this, statement, sql, null);
             }
             return InterceptingStatement.wrap(type, this, statement, sql, recipeOf(statement, factory));
+        } catch (SQLException e) {
+            throw InterceptingStatement.recordIfDisconnected(e);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.PoolInternals;
 import dev.concordat.participant.internal.support.Closing;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
@@ -160,6 +161,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         try {
             return withoutOpenTransaction(pool.get());
         } catch (SQLException e) {
+            ConnectionFailures.record(e);
             Optional<BranchScope> read = SnapshotGuard.currentRead();
             if (read.isPresent()) {
                 throw enlistment.snapshotLookup().lost(read.get(), e);

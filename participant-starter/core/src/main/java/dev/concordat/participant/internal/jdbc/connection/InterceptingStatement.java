@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -130,7 +132,17 @@ final class InterceptingStatement implements InvocationHandler {
                 interceptor.onOpen(delegate);
             }
             return wrapIfUpdatable(result);
+        } catch (SQLException e) {
+            throw recordIfDisconnected(e);
         }
+    }
+
+    /** A dead connection can fail before its branch exists, and a lazy one is borrowed only by its first statement. */
+    static SQLException recordIfDisconnected(SQLException failure) {
+        if (SqlStates.isConnectionFailure(failure)) {
+            ConnectionFailures.record(failure);
+        }
+        return failure;
     }
 
     private boolean isMovable() {

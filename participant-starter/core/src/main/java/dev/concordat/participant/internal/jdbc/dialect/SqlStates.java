@@ -2,7 +2,9 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import java.io.IOException;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,9 @@ public final class SqlStates {
 
     /** MySQL's errors without a class: a full disk or table, a lock timeout, a read-only server. */
     private static final Set<Integer> TEMPORARY_ERRORS = Set.of(1021, 1114, 1205, 1290, 1836);
+
+    /** MariaDB's error. */
+    private static final int CONNECTION_KILLED = 1927;
 
     private SqlStates() {}
 
@@ -31,6 +36,15 @@ public final class SqlStates {
         }
         String state = of(thrown);
         return state.equals(READ_ONLY_TRANSACTION) || TEMPORARY_CLASSES.stream().anyMatch(state::startsWith);
+    }
+
+    /** Whether the connection could not be opened, has broken, or was closed by the server. */
+    public static boolean isConnectionFailure(SQLException e) {
+        return e instanceof SQLTransientConnectionException
+                || e instanceof SQLNonTransientConnectionException
+                || of(e).startsWith("08")
+                || of(e).startsWith("57P")
+                || e.getErrorCode() == CONNECTION_KILLED;
     }
 
     /** Returns the first SQLSTATE in an exception's cause chain; the empty string if there is none. */

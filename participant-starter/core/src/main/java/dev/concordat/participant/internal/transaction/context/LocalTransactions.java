@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.detection.IndependentPackages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private final int initialWorkCount;
         private boolean completing;
         private boolean committing;
+        private boolean connectionFailed;
         private final List<LastWrite> lastWrites = new ArrayList<>(0);
 
         private LocalTransaction(
@@ -168,6 +170,19 @@ public final class LocalTransactions implements TransactionExecutionListener {
             lastWrites.forEach(LastWrite::write);
         }
 
+        void markConnectionFailed() {
+            connectionFailed = true;
+        }
+
+        /** No rollback follows, but the work is missing just the same. A refusal has been recorded where it was thrown. */
+        private void onFailedBegin(Throwable failure) {
+            boolean refused =
+                    failure instanceof BranchRefusedException || failure.getCause() instanceof BranchRefusedException;
+            if (scope != null && !refused && !execution.isReadOnly() && !treatment.optional() && isPartOf(scope)) {
+                scope.branches().local().recordRollback(LocalWorkResolver.ofFailedBegin(execution));
+            }
+        }
+
         private void onCommit() {
             lastWrites.forEach(write -> write.onCompleted(true));
             if (scope != null && !independent && scope.branches().local().hasMissingWork()) {
@@ -178,14 +193,16 @@ public final class LocalTransactions implements TransactionExecutionListener {
         /**
          * Records the rollback as missing work. JPA sends its statements late or not at all, so work can be missing
          * although no branch was opened. If statements are sent immediately, work is missing only if a branch or a call
-         * was recorded during this transaction.
+         * was recorded during this transaction, or a statement had no connection.
          */
         private void onRollback() {
             lastWrites.forEach(write -> write.onCompleted(false));
             if (scope != null
                     && !independent
                     && !treatment.optional()
-                    && (manager.defersStatements || scope.branches().workCount() > initialWorkCount)
+                    && (manager.defersStatements
+                            || connectionFailed
+                            || scope.branches().workCount() > initialWorkCount)
                     && manager.participates.getAsBoolean()) {
                 scope.branches().local().recordRollback(LocalWorkResolver.current());
             }
@@ -240,7 +257,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure != null) {
-            Optional<LocalTransaction> unused = remove(transaction);
+            remove(transaction).ifPresent(local -> local.onFailedBegin(beginFailure));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.context;
 import dev.concordat.participant.internal.detection.Callers;
 import dev.concordat.participant.internal.detection.LocalTransactionSites;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
+import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -24,12 +25,22 @@ public final class LocalWorkResolver {
         String name = TransactionSynchronizationManager.getCurrentTransactionName();
         return new LocalWork(
                 active && name != null ? qualify(name) : LocalTransactionSites.find(active),
-                TOLERATED.get() != null
-                        || LocalTransactions.innermost()
-                                .filter(local -> local.treatment().optional())
-                                .isPresent()
-                        || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()),
+                isTolerated() || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()),
                 mayBeRetry());
+    }
+
+    /** Describes a local transaction that has failed to begin, whose name Spring has not bound to the thread. */
+    static LocalWork ofFailedBegin(TransactionExecution transaction) {
+        String name = transaction.getTransactionName();
+        return of(name.isEmpty() ? LocalTransactionSites.find(true) : qualify(name));
+    }
+
+    /** Whether the global transaction may commit without the current thread's work. */
+    static boolean isTolerated() {
+        return TOLERATED.get() != null
+                || LocalTransactions.innermost()
+                        .filter(local -> local.treatment().optional())
+                        .isPresent();
     }
 
     /** Whether the current thread's local transaction is the starter's own, which stores the result of an idempotency key. */

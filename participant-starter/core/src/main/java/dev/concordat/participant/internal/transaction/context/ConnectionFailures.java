@@ -1,0 +1,60 @@
+package dev.concordat.participant.internal.transaction.context;
+
+import dev.concordat.participant.internal.transaction.branch.LocalWork;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Tracks statements that had no working connection to a participating database. They may have opened no branch, so nothing else
+ * shows that their work is missing.
+ */
+public final class ConnectionFailures {
+
+    private static final int MAX_CAUSES = 32;
+
+    private ConnectionFailures() {}
+
+    /** Is attached as a suppressed exception, because the application may depend on the type of the pool's own. */
+    private static final class MissingStatement extends Exception {
+
+        MissingStatement() {
+            super("The statement belongs to a global transaction", null, false, false);
+        }
+    }
+
+    /** Records the failure of the current thread's statement, unless its work is read-only, independent or optional. */
+    public static void record(SQLException failure) {
+        BranchScope scope = ThreadBinding.currentScope();
+        if (scope == null || scope.isReadOnly() || LocalWorkResolver.isTolerated()) {
+            return;
+        }
+        Optional<LocalTransactions.LocalTransaction> local =
+                LocalTransactions.innermost().filter(inner -> inner.beganIn(scope));
+        if (local.stream()
+                .noneMatch(inner -> inner.isIndependent() || inner.execution().isReadOnly())) {
+            local.ifPresent(LocalTransactions.LocalTransaction::markConnectionFailed);
+            if (!isRecorded(failure)) {
+                failure.addSuppressed(new MissingStatement());
+            }
+        }
+    }
+
+    /** Counts the statement as rolled back if its exception has left a handler, because the response may still report success. */
+    public static void onHandlerException(Throwable thrown) {
+        BranchScope scope = ThreadBinding.currentScope();
+        if (scope != null && isRecorded(thrown)) {
+            scope.branches().local().recordRollback(new LocalWork("a statement without a connection", false));
+        }
+    }
+
+    private static boolean isRecorded(Throwable thrown) {
+        Throwable cause = thrown;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            if (Stream.of(cause.getSuppressed()).anyMatch(MissingStatement.class::isInstance)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
