@@ -6,11 +6,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Delays a follower's reply to the leader until the acknowledged entries are in its log and flushed. Thread-safe.
@@ -18,27 +20,21 @@ import org.apache.ratis.server.protocol.TermIndex;
  * <p>Ratis 3.3.0 wrongly acknowledges three cases, and the leader counts all of them towards a majority: a repeated
  * append while the first one is still being flushed; entries that replace others which were truncated before their
  * flush; and entries of a term that a vote has ended meanwhile.
+ *
+ * <p>While an append is in flight, the log's flush index may still cover entries that the append has truncated. An
+ * append therefore stays in flight until Ratis completes it or drops its writes, however long that takes.
  */
 final class DurableAppends {
 
-    /**
-     * The time after which a write is no longer waited for. The watchdog halts a node with such slow writes earlier,
-     * but a write that Ratis dropped never completes.
-     */
-    private static final Duration MAX_WRITE_TIME = Duration.ofSeconds(15);
-
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
-    private final LongSupplier nanos;
     private final Duration timeout;
 
     /**
      * Creates an instance with no appends in flight.
      *
-     * @param nanos a monotonic clock
      * @param timeout how long a reply is delayed before the call fails
      */
-    DurableAppends(LongSupplier nanos, Duration timeout) {
-        this.nanos = nanos;
+    DurableAppends(Duration timeout) {
         this.timeout = timeout;
     }
 
@@ -58,12 +54,11 @@ final class DurableAppends {
     /** An append that was passed to the log. Compared by identity. */
     private static final class InFlight {
         final long firstIndex;
-        final long startedAt;
+        final CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
         final CompletableFuture<Void> completion = new CompletableFuture<>();
 
-        InFlight(long firstIndex, long startedAt) {
+        InFlight(long firstIndex) {
             this.firstIndex = firstIndex;
-            this.startedAt = startedAt;
         }
     }
 
@@ -77,21 +72,48 @@ final class DurableAppends {
         if (request.getEntriesCount() == 0) {
             return follower.append(request);
         }
-        // Register before Ratis starts, because from then on another append may find these entries in the log.
-        InFlight current = new InFlight(request.getEntries(0).getIndex(), nanos.getAsLong());
+        return start(follower, request)
+                .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
+                        ? whenFinishedUpTo(reply.getMatchIndex())
+                                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                                .thenApply(ignored -> requireDurable(follower, request, reply))
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    private synchronized CompletableFuture<AppendEntriesReplyProto> start(
+            Follower follower, AppendEntriesRequestProto request) throws IOException {
+        // Register before Ratis starts, because from then on these entries may be in the log.
+        InFlight current = new InFlight(request.getEntries(0).getIndex());
         inFlight.add(current);
-        CompletableFuture<AppendEntriesReplyProto> response;
         try {
-            response = follower.append(request);
+            var unused = follower.append(request)
+                    .thenApply(current.reply::complete)
+                    .exceptionally(current.reply::completeExceptionally);
+            return current.reply.whenComplete((reply, failure) -> complete(current));
         } catch (IOException | RuntimeException e) {
             complete(current);
             throw e;
         }
-        return response.whenComplete((reply, failure) -> complete(current))
-                .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
-                        ? awaitAppendsUpTo(reply.getMatchIndex())
-                                .thenApply(ignored -> requireDurable(follower, request, reply))
-                        : CompletableFuture.completedFuture(reply));
+    }
+
+    /**
+     * Installs the last chunk of a snapshot. If that succeeds, Ratis resets the flush index and drops the queued writes
+     * without completing them. No append starts meanwhile, so all appends in flight precede the snapshot.
+     */
+    synchronized InstallSnapshotReplyProto finishSnapshot(
+            CheckedSupplier<InstallSnapshotReplyProto, IOException> install) throws IOException {
+        InstallSnapshotReplyProto reply = install.get();
+        if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            // Ratis sends replies in order, so one that never completes would block all later ones on its connection.
+            inFlight.forEach(append -> append.reply.completeExceptionally(
+                    new IOException("a snapshot superseded the append at index " + append.firstIndex)));
+        }
+        return reply;
+    }
+
+    /** Returns a future that completes when the appends that are now in flight have finished. Never blocks. */
+    CompletableFuture<Void> whenFinished() {
+        return whenFinishedUpTo(Long.MAX_VALUE);
     }
 
     private void complete(InFlight append) {
@@ -100,18 +122,11 @@ final class DurableAppends {
     }
 
     /** Waits for the appends that may still be writing entries up to {@code last}, but not for later ones. */
-    private CompletableFuture<Void> awaitAppendsUpTo(long last) {
-        long now = nanos.getAsLong();
-        inFlight.stream()
-                .filter(append -> now - append.startedAt > MAX_WRITE_TIME.toNanos())
-                .forEach(this::complete);
-        CompletableFuture<?>[] others = inFlight.stream()
+    private CompletableFuture<Void> whenFinishedUpTo(long last) {
+        return CompletableFuture.allOf(inFlight.stream()
                 .filter(append -> append.firstIndex <= last)
                 .map(append -> append.completion)
-                .toArray(CompletableFuture[]::new);
-        return others.length == 0
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.allOf(others).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+                .toArray(CompletableFuture[]::new));
     }
 
     private static AppendEntriesReplyProto requireDurable(

@@ -50,6 +50,7 @@ final class DurableRpc implements RpcType {
 
         private final RaftTransport transport;
         private final AppendPipeline pipeline;
+        private final DurableAppends appends = new DurableAppends(MAX_REPLY_DELAY);
 
         Factory(Parameters parameters) {
             super(parameters);
@@ -59,18 +60,18 @@ final class DurableRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-            return new EagerCommitAppender(server, leader, follower, pipeline.forwardingTracker());
+            return new EagerCommitAppender(
+                    server, leader, follower, pipeline.forwardingTracker(), appends.whenFinished());
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return transport.server(wrap(server, pipeline.batcher()));
+            return transport.server(wrap(server, pipeline.batcher(), appends));
         }
     }
 
     /** Wraps the server in the proxy that handles requests from other nodes. */
-    static RaftServer wrap(RaftServer server, AppendBatcher batcher) {
-        DurableAppends appends = new DurableAppends(System::nanoTime, MAX_REPLY_DELAY);
+    static RaftServer wrap(RaftServer server, AppendBatcher batcher, DurableAppends appends) {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (self, method, arguments) -> {
                     if (method.getName().equals("appendEntriesAsync")) {
@@ -81,7 +82,10 @@ final class DurableRpc implements RpcType {
                         return batcher.append(server, (RaftClientRequest) arguments[0]);
                     }
                     if (method.getName().equals("installSnapshot")) {
-                        return installSnapshot(server, (InstallSnapshotRequestProto) arguments[0]);
+                        InstallSnapshotRequestProto request = (InstallSnapshotRequestProto) arguments[0];
+                        return request.getSnapshotChunk().getDone()
+                                ? appends.finishSnapshot(() -> installSnapshot(server, request))
+                                : installSnapshot(server, request);
                     }
                     if (method.getName().equals("readIndexAsync")
                             && isUnreadyLeader(server, (ReadIndexRequestProto) arguments[0])) {

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.log.raft;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.FlightRecorder;
@@ -13,15 +14,20 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends entries and heartbeats to one follower, and sends a new commit index immediately if the follower has waiting
  * callers. Ratis sends it only with the next entry or heartbeat, which can take half an election timeout (as of Ratis
  * 3.3.0; see ADR 41).
+ *
+ * <p>It sends no entries until the appends that this node received as a follower have finished. One of them may be
+ * truncating the log, and until then Ratis counts the leader's new entries as flushed (S5; see ADR 13).
  */
 final class EagerCommitAppender extends GrpcLogAppender {
 
     private final ForwardingTracker forwardingTracker;
+    private final CompletableFuture<Void> appendsAsFollower;
     private final AwaitForSignal signal = new StickySignal();
     /** The commit index last sent. Each value is sent at most once, regardless of the follower's reply. */
     private volatile long lastSentCommit = -1;
@@ -33,9 +39,17 @@ final class EagerCommitAppender extends GrpcLogAppender {
             RaftServer.Division server,
             LeaderState leader,
             FollowerInfo follower,
-            ForwardingTracker forwardingTracker) {
+            ForwardingTracker forwardingTracker,
+            CompletableFuture<Void> appendsAsFollower) {
         super(server, leader, follower);
         this.forwardingTracker = forwardingTracker;
+        this.appendsAsFollower = appendsAsFollower;
+        var unused = appendsAsFollower.thenRun(signal::signal);
+    }
+
+    @Override
+    public boolean hasAppendEntries() {
+        return appendsAsFollower.isDone() && super.hasAppendEntries();
     }
 
     @Override
@@ -87,12 +101,18 @@ final class EagerCommitAppender extends GrpcLogAppender {
     }
 
     @Override
-    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
         sendingSnapshot = false;
+        boolean withholdsEntries = !appendsAsFollower.isDone();
+        if (withholdsEntries && !heartbeat && getHeartbeatWaitTimeMs() > 0) {
+            // Each reply wakes this appender, so heartbeats that are not due would follow each other without a pause.
+            return null;
+        }
         rewindIfDue();
         long committed = getRaftLog().getLastCommittedIndex();
         boolean conveysCommitIndex = !hasPendingDataRequests();
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || withholdsEntries);
         if (request != null) {
             if (conveysCommitIndex || request.getEntriesCount() > 0) {
                 lastSentCommit = committed;

@@ -19,7 +19,13 @@ final class StallDetector {
      *
      * @param loading whether a snapshot is being loaded, during which no index advances
      */
-    record Sample(long last, long flushed, long committed, long applied, boolean open, boolean loading) {}
+    record Sample(long last, long flushed, long committed, long applied, boolean open, boolean loading) {
+
+        /** Whether the disk lacks entries, or still has truncated ones. A snapshot's entries count as committed. */
+        boolean isWaitingForDisk() {
+            return last > flushed || flushed > Math.max(last, committed);
+        }
+    }
 
     /** The result of the checks so far. */
     sealed interface Progress {
@@ -61,8 +67,8 @@ final class StallDetector {
             missedSamples = 0;
             closed = sample.open() ? 0 : closed + 1;
             boolean flushStalled = before != null
-                    && sample.last() > sample.flushed()
-                    && before.last() > before.flushed()
+                    && sample.isWaitingForDisk()
+                    && before.isWaitingForDisk()
                     && sample.flushed() == before.flushed();
             boolean applyStalled = before != null
                     && !sample.loading()
@@ -88,6 +94,10 @@ final class StallDetector {
     private String describe(int worst) {
         String duration = " for " + worst + " checks, a second apart";
         @Nullable Sample latest = previous;
+        if (worst == unflushed && latest != null && latest.flushed() > latest.last()) {
+            return "discarded entries " + (latest.last() + 1) + " to " + latest.flushed()
+                    + " have not been removed from the disk" + duration;
+        }
         if (worst == unflushed && latest != null) {
             return "entries " + (latest.flushed() + 1) + " to " + latest.last() + " have not reached the disk"
                     + duration;

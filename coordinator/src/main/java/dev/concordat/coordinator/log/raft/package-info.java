@@ -18,6 +18,10 @@
  *       ({@code AcknowledgedAppendTest}).
  *   <li>A follower acknowledges entries before flushing them, or after voting for another leader. The workaround is
  *       {@code DurableRpc} with {@code DurableAppends} ({@code DurableAppendsTest}).
+ *   <li>A leader counts new entries as flushed while a truncation of its log is pending. {@code EagerCommitAppender}
+ *       sends no entries until it has finished ({@code PendingTruncationTest}).
+ *   <li>An installed snapshot drops queued writes and never completes their appends. {@code DurableAppends} fails them
+ *       ({@code DroppedAppendTest}).
  *   <li>A deposed leader serves reads if an earlier read confirmed the same commit index. The workaround is a
  *       replacement {@code ReadIndexHeartbeats} ({@code ReadIndexHeartbeatsTest}).
  *   <li>A new leader serves reads without confirming its leadership. {@code LinearizableReader} rejects them until it has applied
@@ -37,9 +41,6 @@
  *   <li>Over 200 MB of flushed entries stay cached. The cache is set to one 8 MB segment.
  *   <li>Its metrics cost CPU time for each entry. The workaround is {@code NoRatisMetrics}.
  * </ul>
- *
- * <p>One case remains open: a leader overcounts its own flush index while truncated entries await removal. Data loss
- * requires that it is elected in that window and then loses power together with a follower.
  *
  * <p>Ratis keeps its process running after a disk error, so the node exits with code 2 in these cases. Only a failure
  * to write a snapshot or to purge segments is harmless, because the log keeps its entries.

@@ -61,7 +61,9 @@ class AcknowledgedAppendTest {
         try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
             RaftServer follower = cluster.start("n2").server();
             RaftServer rpcServer = DurableRpc.wrap(
-                    follower, new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run));
+                    follower,
+                    new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run),
+                    new DurableAppends(Duration.ofSeconds(5)));
             RaftLog log = follower.getDivision(follower.getGroupIds().iterator().next())
                     .getRaftLog();
             for (long next = 0; next < 3 * ROUNDS; next += 3) {

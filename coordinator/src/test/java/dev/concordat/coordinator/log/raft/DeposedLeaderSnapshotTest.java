@@ -37,7 +37,9 @@ class DeposedLeaderSnapshotTest {
             List<RaftPeer> members = List.copyOf(node.getRaftConf().getCurrentPeers());
 
             var reply = DurableRpc.wrap(
-                            server, new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run))
+                            server,
+                            new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run),
+                            new DurableAppends(Duration.ofSeconds(5)))
                     .installSnapshot(snapshot(node.getInfo().getCurrentTerm() - 1, group));
 
             assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);

@@ -10,19 +10,19 @@ import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 
 class DurableAppendsTest {
 
-    private final AtomicLong nanos = new AtomicLong();
-    private final DurableAppends appends = new DurableAppends(nanos::get, Duration.ofMillis(10));
+    private final DurableAppends appends = new DurableAppends(Duration.ofMillis(10));
     private final ScriptedFollower follower = new ScriptedFollower();
 
     @Test
@@ -38,7 +38,7 @@ class DurableAppendsTest {
 
     @Test
     void aRepeatedAppendWaitsForTheFirst() throws IOException {
-        DurableAppends appends = new DurableAppends(nanos::get, Duration.ofMinutes(1));
+        DurableAppends appends = new DurableAppends(Duration.ofMinutes(1));
         CompletableFuture<AppendEntriesReplyProto> first = appends.append(follower, entries(5, 2));
         CompletableFuture<AppendEntriesReplyProto> repeated = appends.append(follower, entries(5, 2));
         CompletableFuture<AppendEntriesReplyProto> firstOfLog = follower.pending.remove();
@@ -84,21 +84,46 @@ class DurableAppendsTest {
         assertThatThrownBy(response::join).hasMessageContaining("cannot be acknowledged");
     }
 
-    /** This happens when a snapshot is installed over pending writes. */
     @Test
-    void stopsWaitingForAWriteThatNeverCompletes() throws IOException {
-        var unused = appends.append(follower, entries(5, 1));
+    void stopsWaitingForAWriteThatASnapshotDropped() throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> dropped = appends.append(follower, entries(5, 1));
         follower.pending.remove();
         follower.flushed.add(6L);
         CompletableFuture<AppendEntriesReplyProto> waiting = appends.append(follower, entries(6, 1));
         follower.respondToNext(AppendResult.SUCCESS, 6);
         assertThatThrownBy(waiting::join).hasRootCauseInstanceOf(TimeoutException.class);
 
-        nanos.addAndGet(Duration.ofSeconds(16).toNanos());
+        finishSnapshot(InstallSnapshotResult.SUCCESS);
+        assertThat(dropped).isCompletedExceptionally();
         CompletableFuture<AppendEntriesReplyProto> later = appends.append(follower, entries(6, 1));
         follower.respondToNext(AppendResult.SUCCESS, 6);
 
         assertThat(later.join().getMatchIndex()).isEqualTo(6);
+    }
+
+    @Test
+    void snapshotThatIsNotInstalledLeavesAppendsInFlight() throws IOException {
+        var unused = appends.append(follower, entries(5, 1));
+
+        finishSnapshot(InstallSnapshotResult.NOT_LEADER);
+        finishSnapshot(InstallSnapshotResult.ALREADY_INSTALLED);
+
+        assertThat(appends.whenFinished()).isNotDone();
+    }
+
+    @Test
+    void newLeaderWaitsOnlyForAppendsFromBeforeItsElection() throws IOException {
+        assertThat(appends.whenFinished()).isCompleted();
+        CompletableFuture<AppendEntriesReplyProto> earlier = appends.append(follower, entries(5, 1));
+        follower.term = 2;
+        CompletableFuture<Void> finished = appends.whenFinished();
+        var unused = appends.append(follower, entries(6, 1));
+        assertThat(finished).isNotDone();
+
+        follower.respondToNext(AppendResult.SUCCESS, 5);
+
+        assertThat(earlier).isCompletedExceptionally();
+        assertThat(finished).isCompleted();
     }
 
     @Test
@@ -126,6 +151,11 @@ class DurableAppendsTest {
         follower.respondToNext(AppendResult.SUCCESS, 5);
 
         assertThat(response.join().getMatchIndex()).isEqualTo(5);
+    }
+
+    private void finishSnapshot(InstallSnapshotResult result) throws IOException {
+        appends.finishSnapshot(
+                () -> InstallSnapshotReplyProto.newBuilder().setResult(result).build());
     }
 
     private static AppendEntriesRequestProto entries(long first, int count) {

@@ -27,6 +27,18 @@ class StallDetectorTest {
     }
 
     @Test
+    void truncationThatDoesNotReachTheDiskIsStuck() {
+        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK + 1, i -> open(5, 9, 4, 4)))
+                .isEqualTo(new Progress.Stuck(
+                        "discarded entries 6 to 9 have not been removed from the disk for 10 checks, a second apart"));
+    }
+
+    @Test
+    void logThatEndsBeforeItsSnapshotIsNotStuck() {
+        assertThat(after(100, i -> open(5, 9, 9, 9))).isInstanceOf(Progress.Moving.class);
+    }
+
+    @Test
     void committedEntriesThatAreNotAppliedAreStuck() {
         assertThat(after(StallDetector.CHECKS_UNTIL_STUCK + 1, i -> open(9, 9, 9, 4)))
                 .isEqualTo(new Progress.Stuck(

@@ -47,7 +47,10 @@ class UnreadyLeaderTest {
         DivisionInfo info = stub(DivisionInfo.class, Map.of("isLeader", leads, "isLeaderReady", ready));
         RaftServer.Division division = stub(RaftServer.Division.class, Map.of("getInfo", info));
         RaftServer server = stub(RaftServer.class, Map.of("getDivision", division, "readIndexAsync", RESPONSE));
-        return DurableRpc.wrap(server, new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run))
+        return DurableRpc.wrap(
+                        server,
+                        new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run),
+                        new DurableAppends(Duration.ofSeconds(5)))
                 .readIndexAsync(ReadIndexRequestProto.newBuilder()
                         .setServerRequest(RaftRpcRequestProto.newBuilder()
                                 .setRaftGroupId(RaftGroupIdProto.newBuilder()

@@ -67,7 +67,9 @@ class VerifiedCommitTest {
 
     private AppendResult send(AppendEntriesRequestProto.Builder request) throws IOException {
         RaftServer rpcServer = DurableRpc.wrap(
-                follower.server(), new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run));
+                follower.server(),
+                new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run),
+                new DurableAppends(Duration.ofSeconds(5)));
         return rpcServer.appendEntriesAsync(request.build()).join().getResult();
     }
 
