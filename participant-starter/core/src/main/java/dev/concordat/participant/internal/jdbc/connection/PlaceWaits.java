@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
-import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -28,9 +27,7 @@ final class PlaceWaits {
         try {
             return held.isEmpty() ? Place.NONE : held.get().awaitPlace(scope, false);
         } catch (BranchRefusedException refused) {
-            // No rollback follows, but the work is missing as if it had been refused at its first statement.
             scope.branches().local().recordRefusedEnlistment();
-            scope.branches().local().recordRollback(LocalWorkResolver.current());
             throw refused;
         }
     }

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
-import java.sql.SQLException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,7 +23,7 @@ public final class ConnectionFailures {
     }
 
     /** Records the failure of the current thread's statement, unless its work is read-only, independent or optional. */
-    public static void record(SQLException failure) {
+    public static void record(Exception failure) {
         BranchScope scope = ThreadBinding.currentScope();
         if (scope == null || scope.isReadOnly() || LocalWorkResolver.isTolerated()) {
             return;

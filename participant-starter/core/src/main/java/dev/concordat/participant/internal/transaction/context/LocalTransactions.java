@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.transaction.context;
 
-import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.detection.IndependentPackages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -174,11 +173,9 @@ public final class LocalTransactions implements TransactionExecutionListener {
             connectionFailed = true;
         }
 
-        /** No rollback follows, but the work is missing just the same. A refusal has been recorded where it was thrown. */
-        private void onFailedBegin(Throwable failure) {
-            boolean refused =
-                    failure instanceof BranchRefusedException || failure.getCause() instanceof BranchRefusedException;
-            if (scope != null && !refused && !execution.isReadOnly() && !treatment.optional() && isPartOf(scope)) {
+        /** No rollback follows, but the work is missing just the same. */
+        private void onFailedBegin() {
+            if (scope != null && !execution.isReadOnly() && !treatment.optional() && isPartOf(scope)) {
                 scope.branches().local().recordRollback(LocalWorkResolver.ofFailedBegin(execution));
             }
         }
@@ -257,7 +254,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure != null) {
-            remove(transaction).ifPresent(local -> local.onFailedBegin(beginFailure));
+            remove(transaction).ifPresent(LocalTransaction::onFailedBegin);
         }
     }
 
