@@ -26,7 +26,9 @@ final class ReplicatedServers implements AutoCloseable {
             primary.execute("install plugin rpl_semi_sync_source soname 'semisync_source.so'");
             replica.execute("install plugin rpl_semi_sync_replica soname 'semisync_replica.so'");
         }
-        primary.execute(mariaDb ? "reset master" : "reset binary logs and gtids");
+        boolean oldSyntax = mariaDb
+                || String.valueOf(query(primary, "select version() v").get("v")).startsWith("8.0.");
+        primary.execute(oldSyntax ? "reset master" : "reset binary logs and gtids");
         set("wait_point = AFTER_SYNC");
         set("timeout = 4294967295");
         set("enabled = ON");
