@@ -141,7 +141,10 @@ class EnlistingConnectionDelegationTest {
                 statement.execute("select 2");
             }
 
-            assertThat(holding.server.sent()).endsWith("savepoint concordat_2; set transaction read only", "select 2");
+            assertThat(holding.server.sent())
+                    .endsWith(
+                            "release savepoint concordat_1; savepoint concordat_1; set transaction read only",
+                            "select 2");
         }
     }
 }

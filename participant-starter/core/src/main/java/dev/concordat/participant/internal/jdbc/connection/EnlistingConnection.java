@@ -190,7 +190,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     private void runSavepointOperation(Sql.Action sqlAction) throws SQLException {
         if (transaction.branch() instanceof HeldWork work) {
-            work.runExclusively(sqlAction);
+            work.runSavepointOperation(sqlAction);
         } else {
             sqlAction.run();
         }

@@ -171,6 +171,12 @@ final class ConversationLock {
                 .anyMatch(other -> !other.equals(work) && other.scope().equals(work.scope())));
     }
 
+    /** Whether an active call or unit of work began at this savepoint. Requires exclusive use of the connection. */
+    boolean usesSavepoint(String name) {
+        return locked(() -> activeWork.stream().anyMatch(work -> name.equals(work.savepoint()))
+                || enlistments.values().stream().anyMatch(call -> name.equals(call.savepoint())));
+    }
+
     boolean hasActiveWork(CallEnlistment enlistment) {
         return locked(() -> activeWork.stream().anyMatch(work -> work.scope().equals(enlistment.scope())));
     }

@@ -2,21 +2,32 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Separates the units of work of a held transaction by savepoints. Requires exclusive use of the connection. */
+/**
+ * Separates the units of work of a held transaction by savepoints. Each new one replaces those of finished work, because
+ * PostgreSQL keeps a lock for every savepoint until its release. Requires exclusive use of the connection.
+ */
 final class HeldSavepoints {
 
     private final BranchTransaction transaction;
     private final HeldConnection heldConnection;
+    private final Predicate<String> inUse;
     private volatile boolean begun;
-    private int count;
+
+    /** The savepoints that exist, from the outermost. Each is named after its depth. */
+    private final List<String> stack = new ArrayList<>();
 
     /** The savepoint at which the current read-only work began. */
     private @Nullable String readOnlySavepoint;
 
-    HeldSavepoints(BranchTransaction transaction, HeldConnection heldConnection) {
+    /** {@code inUse} is whether an active call or unit of work may still roll back to a savepoint. */
+    HeldSavepoints(BranchTransaction transaction, HeldConnection heldConnection, Predicate<String> inUse) {
+        this.inUse = inUse;
         this.transaction = transaction;
         this.heldConnection = heldConnection;
     }
@@ -39,11 +50,30 @@ final class HeldSavepoints {
             begun = true;
             return null;
         }
-        String savepoint = "concordat_" + ++count;
+        return push(readOnly);
+    }
+
+    private String push(boolean readOnly) throws SQLException {
+        boolean replaces = forgetFinished();
+        String savepoint = "concordat_" + (stack.size() + 1);
         heldConnection.execute(
-                transaction.openBranch().conversation().savepoint(savepoint, readOnlySavepoint, readOnly));
+                transaction.openBranch().conversation().savepoint(savepoint, replaces, readOnlySavepoint, readOnly));
+        stack.add(savepoint);
         readOnlySavepoint = readOnly ? savepoint : null;
         return savepoint;
+    }
+
+    /** Forgets the innermost savepoints that are no longer needed, without releasing them. Returns whether there were any. */
+    boolean forgetFinished() {
+        int before = stack.size();
+        while (!stack.isEmpty() && !isNeeded(stack.get(stack.size() - 1))) {
+            stack.remove(stack.size() - 1);
+        }
+        return stack.size() < before;
+    }
+
+    private boolean isNeeded(String savepoint) {
+        return savepoint.equals(readOnlySavepoint) || inUse.test(savepoint);
     }
 
     /** Whether the database rejects the writes of the current unit of work. Only such a mode has to be ended. */
@@ -80,6 +110,7 @@ final class HeldSavepoints {
     /** The savepoint is kept: a failed call rolls back to where its first unit of work began. */
     void rollBackTo(String savepoint) throws SQLException {
         heldConnection.execute("rollback to savepoint " + savepoint);
+        stack.subList(stack.indexOf(savepoint) + 1, stack.size()).clear();
         readOnlySavepoint = null;
     }
 }

@@ -55,7 +55,7 @@ final class HeldTransaction {
         this.transaction = transaction;
         this.heldConnection = heldConnection;
         this.conversationLock = new ConversationLock(transaction);
-        this.savepoints = new HeldSavepoints(transaction, heldConnection);
+        this.savepoints = new HeldSavepoints(transaction, heldConnection, conversationLock::usesSavepoint);
         this.deadline = System.nanoTime() + timeLeft.toNanos();
     }
 
@@ -168,6 +168,14 @@ final class HeldTransaction {
 
     void unlockConnection() {
         heldConnection.unlock();
+    }
+
+    /**
+     * Leaves the savepoints of finished nested work to the release of the enclosing one. Releasing them would destroy a
+     * savepoint that the application sets now, or fail if it destroys them now. Requires the connection.
+     */
+    void beforeApplicationSavepoint() {
+        savepoints.forgetFinished();
     }
 
     /** Completes the work successfully and keeps its changes in the held transaction. */

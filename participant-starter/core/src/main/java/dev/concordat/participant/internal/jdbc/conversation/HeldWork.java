@@ -34,6 +34,10 @@ public final class HeldWork extends LocalBranch {
     private static final Logger LOG = LoggerFactory.getLogger(HeldWork.class);
     private static final Pattern UPDATE = Pattern.compile("\\bupdate\\b", Pattern.CASE_INSENSITIVE);
 
+    /** A false match only delays the release of a savepoint. */
+    private static final Pattern SAVEPOINT =
+            Pattern.compile("\\b(?:savepoint|release|rollback)\\b", Pattern.CASE_INSENSITIVE);
+
     private final HeldTransaction held;
     private final Kind kind;
     private final Thread thread = Thread.currentThread();
@@ -43,6 +47,7 @@ public final class HeldWork extends LocalBranch {
     private int initialNestedCommits;
     private boolean appearsReadOnly = true;
     private boolean rollsBackNext;
+    private boolean usesSavepointNext;
     private int seenSchemaChanges;
 
     /** What the application has declared. */
@@ -136,6 +141,7 @@ public final class HeldWork extends LocalBranch {
             borrowed().discardOnClose();
         }
         rollsBackNext |= traits.rollsBackToSavepoint();
+        usesSavepointNext |= SAVEPOINT.matcher(sql).find();
         if (traits.changesSchema()) {
             seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
         } else {
@@ -198,6 +204,14 @@ public final class HeldWork extends LocalBranch {
         }
     }
 
+    /** Sets, releases or rolls back to a savepoint of the application. */
+    public void runSavepointOperation(Sql.Action operation) throws SQLException {
+        runExclusively(() -> {
+            held.beforeApplicationSavepoint();
+            operation.run();
+        });
+    }
+
     /** Runs an operation other than an application statement, with exclusive use of the connection. */
     public void runExclusively(Sql.Action action) throws SQLException {
         held.lockConnection(this);
@@ -211,6 +225,10 @@ public final class HeldWork extends LocalBranch {
     @Override
     public void beforeStatement(Statement statement) throws SQLException {
         held.lockConnection(this);
+        if (usesSavepointNext) {
+            usesSavepointNext = false;
+            held.beforeApplicationSavepoint();
+        }
         if (rollsBackNext) {
             rollsBackNext = false;
             onRollback();

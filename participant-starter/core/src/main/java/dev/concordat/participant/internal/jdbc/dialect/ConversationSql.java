@@ -14,10 +14,11 @@ public interface ConversationSql {
     /**
      * Returns the SQL that sets the savepoint at which a unit of work begins.
      *
+     * @param replaces whether one of that name exists, which like all later ones is no longer needed
      * @param readOnlySavepoint the savepoint at which the enclosing read-only work began, if any
      * @param readOnly whether the server should reject this work's writes, where it can for a part of a transaction
      */
-    String savepoint(String name, @Nullable String readOnlySavepoint, boolean readOnly);
+    String savepoint(String name, boolean replaces, @Nullable String readOnlySavepoint, boolean readOnly);
 
     /** Returns the SQL that ends the read-only mode of the work that began at this savepoint; empty if none is needed. */
     Optional<String> endReadOnly(String readOnlySavepoint);

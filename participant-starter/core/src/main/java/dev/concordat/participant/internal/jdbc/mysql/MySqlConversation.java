@@ -71,9 +71,12 @@ final class MySqlConversation implements ConversationSql {
                 .map(branch -> "delete" + rows(database, owner, key.transaction()) + " and branch = '" + branch + "'");
     }
 
-    /** The access mode cannot change within a transaction, so writes of read-only work are enlisted like any other. */
+    /**
+     * The server replaces a savepoint of the same name. The access mode cannot change within a transaction, so writes of
+     * read-only work are enlisted like any other.
+     */
     @Override
-    public String savepoint(String name, @Nullable String readOnlySavepoint, boolean readOnly) {
+    public String savepoint(String name, boolean replaces, @Nullable String readOnlySavepoint, boolean readOnly) {
         return "savepoint " + name;
     }
 

@@ -39,8 +39,9 @@ final class PostgresConversation implements ConversationSql {
     }
 
     @Override
-    public String savepoint(String name, @Nullable String readOnlySavepoint, boolean readOnly) {
-        return (readOnlySavepoint == null ? "" : writable(readOnlySavepoint)) + "savepoint " + name
+    public String savepoint(String name, boolean replaces, @Nullable String readOnlySavepoint, boolean readOnly) {
+        return (replaces ? "release savepoint " + name + "; " : "")
+                + (readOnlySavepoint == null ? "" : writable(readOnlySavepoint)) + "savepoint " + name
                 + (readOnly ? "; set transaction read only" : "");
     }
 

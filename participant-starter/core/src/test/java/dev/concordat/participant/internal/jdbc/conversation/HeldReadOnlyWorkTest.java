@@ -68,6 +68,10 @@ class HeldReadOnlyWorkTest {
 
         begin(ConversationFixture.call("3"), false).commit();
 
-        assertThat(fixture.sent).endsWith("rollback to savepoint concordat_1", "give back", "savepoint concordat_2");
+        assertThat(fixture.sent)
+                .endsWith(
+                        "rollback to savepoint concordat_1",
+                        "give back",
+                        "release savepoint concordat_1; savepoint concordat_1");
     }
 }
