@@ -28,6 +28,9 @@ final class ConnectionTransaction {
     private ConnectionState state = ConnectionState.Unenlisted.INITIAL;
     private boolean commitFailed;
 
+    /** The read-only branch that this local transaction has left, and whose cursors it may still read. */
+    private @Nullable LocalBranch left;
+
     ConnectionTransaction(
             BranchEnlistment enlistment,
             SessionGuard guard,
@@ -163,6 +166,7 @@ final class ConnectionTransaction {
     }
 
     void commit() throws SQLException {
+        closeLeftBranch();
         LocalBranch current = branch();
         if (current == null) {
             state = ConnectionState.Unenlisted.INITIAL;
@@ -188,6 +192,7 @@ final class ConnectionTransaction {
     }
 
     void rollback() throws SQLException {
+        closeLeftBranch();
         LocalBranch current = branch();
         if (current != null) {
             end(current::rollBack, ConnectionState.Unenlisted.INITIAL);
@@ -207,6 +212,7 @@ final class ConnectionTransaction {
 
     void close() throws SQLException {
         try {
+            closeLeftBranch();
             if (branch() != null && !connection().isClosed()) {
                 closeBranch();
             }
@@ -218,8 +224,27 @@ final class ConnectionTransaction {
         }
     }
 
+    /** Leaves an early branch, so that the rest of the local transaction can join the held one. */
+    void leaveBranch() throws SQLException {
+        if (left == null && target.hasOpenStatements() && target.isDeclaredReadOnly()) {
+            target.retire();
+            left = branch();
+            state = state.unenlisted();
+        } else {
+            closeBranch();
+        }
+    }
+
+    private void closeLeftBranch() throws SQLException {
+        LocalBranch open = left;
+        left = null;
+        if (open != null) {
+            open.onCloseWhileOpen();
+        }
+    }
+
     /** Ends a branch that the application has neither committed nor rolled back. */
-    void closeBranch() throws SQLException {
+    private void closeBranch() throws SQLException {
         end(Objects.requireNonNull(branch())::onCloseWhileOpen);
     }
 

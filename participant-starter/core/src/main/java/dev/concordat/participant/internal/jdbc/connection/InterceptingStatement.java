@@ -9,8 +9,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -103,7 +105,7 @@ final class InterceptingStatement implements InvocationHandler {
         return arguments == null || arguments.length == 0 ? null : arguments[0];
     }
 
-    /** {@code writes} is true if the server has rejected the statement as a write in read-only mode. */
+    /** {@code writes} is true if a first execution in read-only mode has shown that the statement must join. */
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments, boolean writes)
             throws Throwable {
         String text = firstArgument(arguments) instanceof String given ? given : sql;
@@ -116,8 +118,10 @@ final class InterceptingStatement implements InvocationHandler {
             interceptor.requireCurrentConnection(createdOn);
             DriverView.State previousState = interceptor.beforeStatement(delegate);
             Object result;
-            try (var unused = interceptor.beginWriteCheck()) {
-                result = forward(method, arguments);
+            try (var check = interceptor.beginWriteCheck()) {
+                result = check != null || interceptor.hasImplicitSnapshot()
+                        ? fetchAll(method, arguments)
+                        : forward(method, arguments);
             } catch (SQLException e) {
                 if (!writes && isMovable() && interceptor.mayRepeatAsWrite(e)) {
                     return execute(method, arguments, true);
@@ -128,6 +132,13 @@ final class InterceptingStatement implements InvocationHandler {
                 throw e;
             }
             interceptor.onSuccess(previousState, hasWritten(result));
+            if (!writes
+                    && isMovable()
+                    && interceptor.isGuarded()
+                    && returnsCursor(result)
+                    && interceptor.mayRepeatAsWrite()) {
+                return execute(method, arguments, true);
+            }
             if (recipe != null) {
                 interceptor.onOpen(delegate);
             }
@@ -143,6 +154,32 @@ final class InterceptingStatement implements InvocationHandler {
             ConnectionFailures.record(failure);
         }
         return failure;
+    }
+
+    /** Ignores the fetch size, as auto-commit mode does, because the starter's transaction around the statement ends with it. */
+    private @Nullable Object fetchAll(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        int fetchSize = delegate.getFetchSize();
+        delegate.setFetchSize(0);
+        try {
+            return forward(method, arguments);
+        } finally {
+            if (!delegate.isClosed()) {
+                delegate.setFetchSize(fetchSize);
+            }
+        }
+    }
+
+    /** Whether a column refers to a cursor, which lasts only as long as its transaction. */
+    private boolean returnsCursor(@Nullable Object result) throws SQLException {
+        if ((Boolean.TRUE.equals(result) ? delegate.getResultSet() : result) instanceof ResultSet rows) {
+            ResultSetMetaData columns = rows.getMetaData();
+            for (int column = 1; column <= columns.getColumnCount(); column++) {
+                if (columns.getColumnType(column) == Types.REF_CURSOR) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private boolean isMovable() {

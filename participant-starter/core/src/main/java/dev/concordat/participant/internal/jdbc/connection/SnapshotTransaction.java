@@ -68,6 +68,10 @@ final class SnapshotTransaction {
         }
     }
 
+    boolean isImplicit() {
+        return implicit;
+    }
+
     boolean isReading() throws SQLException {
         return currentRead() != null;
     }

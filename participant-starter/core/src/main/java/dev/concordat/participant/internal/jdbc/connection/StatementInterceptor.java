@@ -44,7 +44,20 @@ final class StatementInterceptor {
 
     /** Whether a statement that seemed to be a query has tried to write through a function, and can join instead. */
     boolean mayRepeatAsWrite(SQLException failure) throws SQLException {
-        return guard.driver().isReadOnlyViolation(failure) && router.wouldJoinAsWrite();
+        return guard.driver().isReadOnlyViolation(failure) && mayRepeatAsWrite();
+    }
+
+    /** See {@link StatementRouter#wouldJoinAsWrite}. */
+    boolean mayRepeatAsWrite() throws SQLException {
+        return router.wouldJoinAsWrite();
+    }
+
+    boolean isGuarded() {
+        return guard.isEnabled();
+    }
+
+    boolean hasImplicitSnapshot() {
+        return transaction.snapshot().isImplicit();
     }
 
     void onOpen(Statement statement) {

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Fact;
 import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Operation;
 import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Placement;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
@@ -152,7 +153,10 @@ final class StatementRouter {
                 yield NO_TURN;
             }
             case LEAVE_BRANCH -> {
-                transaction.closeBranch();
+                if (facts.location() instanceof Location.Found found) {
+                    target.route().recordLocation(found);
+                }
+                transaction.leaveBranch();
                 yield route(operation, facts, sql);
             }
             case REFUSED_FOREIGN_BRANCH -> {

@@ -104,6 +104,10 @@ final class TargetConnection implements ApplicationConnection {
         openStatements.remove(statement);
     }
 
+    boolean hasOpenStatements() {
+        return !openStatements.isEmpty();
+    }
+
     /** Makes the next unit of work one statement, after which the connection keeps its auto-commit mode. */
     void beginSingleStatement() throws SQLException {
         unit = current().getAutoCommit() ? Unit.AUTO_COMMIT_STATEMENT : Unit.STATEMENT;
@@ -304,6 +308,13 @@ final class TargetConnection implements ApplicationConnection {
             scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
             throw Refusals.unwrapInConversation(scope.transaction());
         }
+    }
+
+    /** Continues without the current connection, which stays as it is until {@link #close}. */
+    void retire() throws SQLException {
+        BorrowedConnection own = borrowed();
+        replace();
+        retired.add(own);
     }
 
     private boolean hasWritten(Connection connection) {
