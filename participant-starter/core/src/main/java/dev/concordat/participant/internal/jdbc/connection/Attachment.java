@@ -15,13 +15,12 @@ sealed interface Attachment {
     /** That of a held transaction, for one unit of work. */
     record Held() implements Attachment {}
 
-    /** None that a statement has used, so there is nothing to inspect. {@code check} runs before the first use. */
-    record Lazy(Sql.Action check) implements Attachment {
-        @Override
-        public Attachment afterUse() {
-            return new Replacement();
-        }
-    }
+    /**
+     * None that a statement has used, so there is nothing to inspect.
+     *
+     * @param check runs before the first use
+     */
+    record Lazy(Sql.Action check, Attachment afterUse) implements Attachment {}
 
     /** One that was fetched for work outside the held transaction, after the application's own was given up. */
     record Replacement() implements Attachment {}

@@ -289,7 +289,7 @@ public final class BranchEnlistment {
                     location.tag(),
                     target,
                     heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
-            target.route().recordLocation(location);
+            target.route().recordJoin(scope.transaction(), location, target.rules());
             return work;
         } catch (SQLException | RuntimeException e) {
             try {

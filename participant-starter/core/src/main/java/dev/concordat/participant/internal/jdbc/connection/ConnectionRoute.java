@@ -1,10 +1,13 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +21,7 @@ final class ConnectionRoute {
 
     private final BranchEnlistment enlistment;
     private @Nullable PoolProfiles poolProfiles;
+    private @Nullable DirectPool pool;
     private SessionState session = SessionState.INITIAL;
 
     /** Where the connection led when it last joined a held transaction. */
@@ -30,7 +34,8 @@ final class ConnectionRoute {
         this.enlistment = enlistment;
     }
 
-    void setPoolProfiles(@Nullable PoolProfiles profiles) {
+    void setPool(@Nullable PoolProfiles profiles, @Nullable DirectPool direct) {
+        pool = direct;
         poolProfiles = profiles;
     }
 
@@ -62,6 +67,38 @@ final class ConnectionRoute {
 
     void recordLocation(Location.Found found) {
         location = found;
+    }
+
+    /** Records that the connection has joined a held transaction, as the next one of its pool would. */
+    void recordJoin(TransactionId transaction, Location.Found found, SqlRules rules) {
+        location = found;
+        if (pool != null && profile != null && !session.isSet()) {
+            pool.record(new DirectPool.Join(transaction, found, profile, rules));
+        }
+    }
+
+    /** Leads to where an earlier connection of the pool has joined. */
+    void follow(DirectPool.Join join) {
+        location = join.location();
+        profile = join.profile();
+        profiledIn = join.transaction();
+    }
+
+    void recordDefaultIsolation(int level) {
+        if (pool != null && !session.modified()) {
+            pool.recordIsolation(level);
+        }
+    }
+
+    /** Inspects the connection of the held transaction that a statement would join, or else {@code own}. */
+    <T extends @Nullable Object, E extends Throwable> T inspect(Connection own, Inspection<T, E> inspection) throws E {
+        BranchScope scope = BranchScope.current().orElse(null);
+        return location != null
+                        && profile != null
+                        && scope != null
+                        && scope.transaction().equals(profiledIn)
+                ? location.held().inspect(scope.transaction(), profile, own, inspection)
+                : inspection.apply(own);
     }
 
     /** Returns the session's profile, which {@code query} reads at most once per transaction and state. */

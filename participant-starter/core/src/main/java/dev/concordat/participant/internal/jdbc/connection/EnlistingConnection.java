@@ -6,7 +6,10 @@ import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.lang.reflect.Proxy;
+import java.sql.Array;
+import java.sql.Blob;
 import java.sql.CallableStatement;
+import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -69,11 +72,16 @@ public final class EnlistingConnection extends InterceptingConnection implements
         reserved = place;
     }
 
-    /** {@code profiles} is null unless the connection comes directly from a pool, with the pool's login. */
-    void onBorrow(BooleanSupplier returnsToPool, @Nullable PoolProfiles profiles) {
-        target.route().setPoolProfiles(profiles);
+    /** {@code profiles} and {@code pool} are null unless the connection comes from such a pool, with the pool's login. */
+    void onBorrow(BooleanSupplier returnsToPool, @Nullable PoolProfiles profiles, @Nullable DirectPool pool) {
+        target.route().setPool(profiles, pool);
         target.setReturnsToPool(returnsToPool);
         target.onUse();
+    }
+
+    /** See {@link TargetConnection#defer}. */
+    void defer(DirectPool.Join join) {
+        target.defer(join);
     }
 
     @Override
@@ -215,8 +223,33 @@ public final class EnlistingConnection extends InterceptingConnection implements
     }
 
     @Override
+    public @Nullable String getCatalog() throws SQLException {
+        return target.inspect(Connection::getCatalog);
+    }
+
+    @Override
+    public @Nullable String getSchema() throws SQLException {
+        return target.inspect(Connection::getSchema);
+    }
+
+    @Override
+    public Blob createBlob() throws SQLException {
+        return target.inspect(Connection::createBlob);
+    }
+
+    @Override
+    public Clob createClob() throws SQLException {
+        return target.inspect(Connection::createClob);
+    }
+
+    @Override
+    public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
+        return target.inspect(on -> on.createArrayOf(typeName, elements));
+    }
+
+    @Override
     public DatabaseMetaData getMetaData() throws SQLException {
-        DatabaseMetaData metadata = super.getMetaData();
+        DatabaseMetaData metadata = target.isLazy() ? null : super.getMetaData();
         return (DatabaseMetaData) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("getConnection")) {
@@ -224,8 +257,12 @@ public final class EnlistingConnection extends InterceptingConnection implements
                     }
                     if (method.getReturnType() == ResultSet.class) {
                         router.beforeImplicitBegin();
+                    } else if (metadata == null) {
+                        return target.<@Nullable Object, Throwable>inspect(
+                                on -> InterceptingStatement.call(on.getMetaData(), method, arguments));
                     }
-                    return InterceptingStatement.call(metadata, method, arguments);
+                    return InterceptingStatement.call(
+                            metadata == null ? super.getMetaData() : metadata, method, arguments);
                 });
     }
 

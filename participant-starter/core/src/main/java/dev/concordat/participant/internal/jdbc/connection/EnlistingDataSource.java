@@ -28,7 +28,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
     private final @Nullable String name;
     private final boolean plainPool;
     private final PoolProfiles profiles = new PoolProfiles();
-    private final LazyConnectionDataSourceProxy lazyDataSource = new LazyConnectionDataSourceProxy();
+    private final @Nullable DirectPool directPool;
 
     /** Wraps a DataSource that is not a bean. */
     public EnlistingDataSource(DataSource target, BranchEnlistment enlistment) {
@@ -42,38 +42,20 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         this.enlistment = enlistment;
         PoolInternals.requireSupportedVersions();
         this.plainPool = PoolInternals.isPlainPool(target);
-        // The application resets a replacement to the defaults below, which need not be those of the pool.
-        lazyDataSource.setTargetDataSource(new DelegatingDataSource(target) {
-            @Override
-            public Connection getConnection() throws SQLException {
-                return BorrowedConnection.restoring(super.getConnection());
-            }
-
-            @Override
-            public Connection getConnection(String username, String password) throws SQLException {
-                return BorrowedConnection.restoring(super.getConnection(username, password));
-            }
-        });
-        // Otherwise the proxy would fetch a connection to detect these defaults, and none may be available then.
-        lazyDataSource.setDefaultAutoCommit(true);
-        lazyDataSource.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        this.directPool = PoolInternals.isDirectPool(target) ? new DirectPool() : null;
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        return borrow(super::getConnection, lazyDataSource::getConnection, plainPool ? profiles : null);
+        return borrow(super::getConnection, plainPool ? profiles : null, directPool);
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        return borrow(
-                () -> super.getConnection(username, password),
-                () -> lazyDataSource.getConnection(username, password),
-                null);
+        return borrow(() -> super.getConnection(username, password), null, null);
     }
 
-    private Connection borrow(
-            ConnectionSupplier pool, ConnectionSupplier replacements, @Nullable PoolProfiles poolProfiles)
+    private Connection borrow(ConnectionSupplier pool, @Nullable PoolProfiles poolProfiles, @Nullable DirectPool direct)
             throws SQLException {
         // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
         // global transaction.
@@ -81,13 +63,24 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         Place place = name == null ? Place.NONE : PlaceWaits.beforeBorrowing(enlistment, name);
         boolean kept = false;
         try {
-            Connection borrowed = acquire(pool);
-            Connection connection = wrap(borrowed, replacements, poolProfiles);
-            if (!(borrowed instanceof EnlistingConnection) && connection instanceof EnlistingConnection enlisting) {
-                enlisting.keepUntilTransactionEnds(place);
-                kept = true;
+            DirectPool.Join join = direct == null
+                    ? null
+                    : BranchScope.current()
+                            .flatMap(scope -> direct.findJoin(scope.transaction()))
+                            .orElse(null);
+            Connection borrowed = direct != null && join != null
+                    ? lazy(() -> acquire(pool, direct), direct.isAutoCommit(), direct)
+                    : acquire(pool, direct);
+            if (join == null && isAlreadyWrapped(borrowed)) {
+                return borrowed;
             }
-            return connection;
+            EnlistingConnection enlisting = wrap(borrowed, pool, poolProfiles, direct);
+            if (join != null) {
+                enlisting.defer(join);
+            }
+            enlisting.keepUntilTransactionEnds(place);
+            kept = true;
+            return enlisting;
         } finally {
             if (!kept) {
                 place.close();
@@ -105,22 +98,42 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         return connection.isWrapperFor(EnlistingConnection.class);
     }
 
-    /** Wraps the connection unless it already enlists. A lazy connection is not fetched for this check. */
-    private Connection wrap(Connection connection, ConnectionSupplier replacements, @Nullable PoolProfiles poolProfiles)
+    /** Returns a connection that reports these defaults until it is used, because none may be available before. */
+    private Connection lazy(ConnectionSupplier source, boolean autoCommit, @Nullable DirectPool direct)
             throws SQLException {
-        boolean alreadyWrapped = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)
-                && connection.isWrapperFor(EnlistingConnection.class);
-        if (alreadyWrapped) {
-            return connection;
-        }
+        LazyConnectionDataSourceProxy proxy = new LazyConnectionDataSourceProxy();
+        proxy.setTargetDataSource(new DelegatingDataSource(obtainTargetDataSource()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return source.get();
+            }
+        });
+        proxy.setDefaultAutoCommit(autoCommit);
+        proxy.setDefaultTransactionIsolation(
+                direct == null ? Connection.TRANSACTION_READ_COMMITTED : direct.isolation());
+        return proxy.getConnection();
+    }
+
+    /** A lazy connection is not fetched for this check. */
+    private boolean isAlreadyWrapped(Connection connection) throws SQLException {
+        return !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy) && enlists(connection);
+    }
+
+    private EnlistingConnection wrap(
+            Connection connection,
+            ConnectionSupplier pool,
+            @Nullable PoolProfiles poolProfiles,
+            @Nullable DirectPool direct) {
         // The commit of a connection that is acquired during a flush would be mistaken for the method's own.
         BranchScope.current()
                 .filter(scope -> OnePhaseCommit.of(scope)
                         .filter(OnePhaseCommit::isCompletingLastTransaction)
                         .isPresent())
                 .ifPresent(scope -> scope.branches().requireTwoPhaseCommit());
+        // The application resets a replacement to the defaults that it reports, which need not be those of the pool.
+        ConnectionSupplier replacements = () -> lazy(() -> BorrowedConnection.restoring(pool.get()), true, direct);
         EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
-        enlisting.onBorrow(() -> plainPool || PoolInternals.closesPooledConnection(connection), poolProfiles);
+        enlisting.onBorrow(() -> plainPool || PoolInternals.closesPooledConnection(connection), poolProfiles, direct);
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
             enlisting.markAcquiredByIndependentCode();
@@ -133,8 +146,11 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
      * work that may not write must begin its own.
      * A commit keeps the effect of initialization SQL. Another DataSource may have opened one on purpose.
      */
-    private Connection withoutOpenTransaction(Connection connection) throws SQLException {
+    private Connection withoutOpenTransaction(Connection connection, @Nullable DirectPool direct) throws SQLException {
         try {
+            if (direct != null) {
+                direct.onBorrow(connection, enlistment);
+            }
             if (plainPool && !connection.getAutoCommit() && needsOwnTransaction()) {
                 DriverView.State state = enlistment.driver(connection).state();
                 if (state == DriverView.State.OPEN || state == DriverView.State.FAILED) {
@@ -157,9 +173,9 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
                 || (outside.contextless().isStrict() && outside.contextless().isDetected());
     }
 
-    private Connection acquire(ConnectionSupplier pool) throws SQLException {
+    private Connection acquire(ConnectionSupplier pool, @Nullable DirectPool direct) throws SQLException {
         try {
-            return withoutOpenTransaction(pool.get());
+            return withoutOpenTransaction(pool.get(), direct);
         } catch (SQLException e) {
             ConnectionFailures.record(e);
             Optional<BranchScope> read = SnapshotGuard.currentRead();

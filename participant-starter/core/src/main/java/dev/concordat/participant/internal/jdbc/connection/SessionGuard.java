@@ -41,6 +41,12 @@ final class SessionGuard {
         return attachment;
     }
 
+    /** Records that the application's own connection is borrowed only when it is used. */
+    void defer(SqlRules rulesOfPool) {
+        attachment = new Attachment.Lazy(() -> {}, attachment);
+        rules = rulesOfPool;
+    }
+
     /** Continues with another connection, whose session is unknown. */
     void switchTo(BorrowedConnection other, Attachment kind) {
         attachment = kind;

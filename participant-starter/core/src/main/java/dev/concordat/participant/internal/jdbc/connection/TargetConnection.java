@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
+import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
@@ -77,16 +78,29 @@ final class TargetConnection implements ApplicationConnection {
         if (requestedIsolation != 0) {
             replacement.setTransactionIsolation(requestedIsolation);
         }
-        guard.switchTo(replacement, new Attachment.Lazy(() -> route.requireSame(replacement.connection())));
+        guard.switchTo(
+                replacement,
+                new Attachment.Lazy(() -> route.requireSame(replacement.connection()), new Attachment.Replacement()));
         openStatements.clear();
     }
 
-    private boolean isLazy() {
+    /** Lets a connection that has not been borrowed yet join as an earlier one of its pool did. */
+    void defer(DirectPool.Join join) {
+        guard.defer(join.rules());
+        route.follow(join);
+    }
+
+    /** Inspects the current connection. The held one stands in for one that would have to be borrowed. */
+    <T extends @Nullable Object, E extends Throwable> T inspect(Inspection<T, E> inspection) throws E {
+        return isLazy() ? route.inspect(current(), inspection) : inspection.apply(current());
+    }
+
+    boolean isLazy() {
         return guard.attachment() instanceof Attachment.Lazy;
     }
 
     private boolean isOwn() {
-        return guard.attachment() instanceof Attachment.Own;
+        return guard.attachment().afterUse() instanceof Attachment.Own;
     }
 
     ConnectionRoute route() {
@@ -171,6 +185,7 @@ final class TargetConnection implements ApplicationConnection {
             throws SQLException {
         return route.profile(transaction, () -> {
             SessionProfile profile = query.run();
+            route.recordDefaultIsolation(requestedIsolation == 0 ? profile.isolation() : initialIsolation);
             return requestedIsolation() == 0 ? profile : profile.withoutIsolation();
         });
     }

@@ -13,6 +13,7 @@ import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.ReceiptsHeader;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,6 +161,19 @@ final class HeldTransaction {
             }
             heldConnection.unlock();
         }
+    }
+
+    /** Inspects the connection, or {@code own} if it has been released or may have another schema by now. */
+    <T extends @Nullable Object, E extends Throwable> T inspect(Connection own, Inspection<T, E> inspection) throws E {
+        heldConnection.lock();
+        try {
+            if (!hasEnded() && session().schemaChanges().get() == 0) {
+                return inspection.apply(heldConnection.connection());
+            }
+        } finally {
+            heldConnection.unlock();
+        }
+        return inspection.apply(own);
     }
 
     boolean holdsConnectionLock() {

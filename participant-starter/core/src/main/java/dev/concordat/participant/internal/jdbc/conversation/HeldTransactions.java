@@ -132,6 +132,13 @@ public final class HeldTransactions implements AutoCloseable {
         return holds(transaction) && find(transaction, connection.profile(transaction)) != null;
     }
 
+    /** Inspects the connection of the held transaction with this profile, or {@code own} if there is none. */
+    public <T extends @Nullable Object, E extends Throwable> T inspect(
+            TransactionId transaction, SessionProfile profile, Connection own, Inspection<T, E> inspection) throws E {
+        HeldTransaction held = find(transaction, profile);
+        return held == null ? inspection.apply(own) : held.inspect(own, inspection);
+    }
+
     /** A transaction has one branch for each schema and role that it uses in the database. Requires the lock. */
     private Stream<HeldTransaction> branchesOf(TransactionId transaction) {
         return open.stream().filter(held -> held.key().transaction().equals(transaction));

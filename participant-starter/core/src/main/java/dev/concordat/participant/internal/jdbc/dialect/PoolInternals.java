@@ -31,6 +31,8 @@ public final class PoolInternals {
             "com.p6spy.",
             "net.ttddyy.dsproxy.");
 
+    private static final List<String> MAY_ROUTE =
+            List.of("com.p6spy.", "net.ttddyy.dsproxy.", "com.alibaba.druid.pool.ha.");
     private static final @Nullable Class<?> AGROAL = load("io.agroal.pool.wrapper.ConnectionWrapper");
     private static final @Nullable Class<?> TOMCAT = load("org.apache.tomcat.jdbc.pool.PooledConnection");
 
@@ -57,9 +59,18 @@ public final class PoolInternals {
 
     /** Whether a supported pool or logging proxy implements {@code getConnection()}, rather than application code. */
     public static boolean isPlainPool(DataSource dataSource) {
+        return isImplementedIn(PLAIN_PACKAGES, dataSource);
+    }
+
+    /** Whether it is a plain pool whose connections all lead to one database. A logging proxy may hide a router. */
+    public static boolean isDirectPool(DataSource dataSource) {
+        return isPlainPool(dataSource) && !isImplementedIn(MAY_ROUTE, dataSource);
+    }
+
+    private static boolean isImplementedIn(List<String> packages, DataSource dataSource) {
         Method method = ReflectionUtils.findMethod(dataSource.getClass(), "getConnection");
         return method != null
-                && PLAIN_PACKAGES.stream().anyMatch(method.getDeclaringClass().getName()::startsWith);
+                && packages.stream().anyMatch(method.getDeclaringClass().getName()::startsWith);
     }
 
     /**
