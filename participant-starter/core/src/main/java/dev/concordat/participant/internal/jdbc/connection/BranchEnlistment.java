@@ -46,6 +46,7 @@ public final class BranchEnlistment {
     private final Supplier<OutsideWrites> outsideWrites;
     private final IndependentPackages independentPackages;
     private final Dialects dialects = new Dialects();
+    private final ReadConflicts readConflicts = new ReadConflicts(dialects);
     private boolean beginsHeld = true;
     private volatile boolean schemaPrecedesScope;
 
@@ -82,6 +83,10 @@ public final class BranchEnlistment {
                 .filter(database -> database.source().equals(source))
                 .reduce((former, later) -> later)
                 .map(database -> database.resource().held());
+    }
+
+    ReadConflicts readConflicts() {
+        return readConflicts;
     }
 
     IndependentPackages independentPackages() {

@@ -39,6 +39,10 @@ final class ConnectionRoute {
         poolProfiles = profiles;
     }
 
+    boolean hasReadOnlyPool() {
+        return pool != null && pool.isReadOnly();
+    }
+
     SessionState session() {
         return session;
     }

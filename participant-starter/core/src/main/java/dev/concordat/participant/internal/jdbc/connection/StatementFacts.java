@@ -69,8 +69,14 @@ final class StatementFacts implements StatementPlan.Facts {
             case CALLED_BACK_ELSEWHERE -> enlistment.hasCalledBackElsewhere(scope());
             case HELD_ELSEWHERE ->
                 location() instanceof Location.Found found && found.isHeldElsewhere(scope().transaction());
+            case READS_CONFLICT -> target.detectsReadConflicts();
+            case PRIMARY ->
+                location() instanceof Location.Found found
+                        && !found.mayOnlyRead()
+                        && !found.metadata().standby();
             case REPLICA -> location() instanceof Location.Found found && found.isReplica();
             case READ_ONLY_ACCOUNT -> location() instanceof Location.Found found && found.mayOnlyRead();
+            case READ_ONLY_POOL -> target.isFromReadOnlyPool();
             case RESERVE_POOL -> !enlistment.beginsHeld();
             case AUTO_COMMIT_WRITES_ALLOWED -> !enlistment.blocksAutoCommitWrites();
         };

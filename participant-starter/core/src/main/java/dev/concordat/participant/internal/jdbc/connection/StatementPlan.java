@@ -91,8 +91,13 @@ final class StatementPlan {
         CALLED_BACK_ELSEWHERE,
         /** Another instance holds the transaction in the connection's database. */
         HELD_ELSEWHERE,
+        /** At the connection's isolation level, the server detects that a write conflicts with a read. */
+        READS_CONFLICT,
+        /** The database participates, and the connection can write there. */
+        PRIMARY,
         REPLICA,
         READ_ONLY_ACCOUNT,
+        READ_ONLY_POOL,
         /** The pool's local transactions never begin a held one. */
         RESERVE_POOL,
         AUTO_COMMIT_WRITES_ALLOWED
@@ -159,7 +164,7 @@ final class StatementPlan {
             return is(Fact.QUERY) && (is(Fact.HELD) || canWrite());
         }
         if (is(Fact.QUERY)) {
-            return is(Fact.HELD);
+            return is(Fact.HELD) || holdsReads();
         }
         return !is(Fact.AUTO_COMMIT_WRITES_ALLOWED) && (is(Fact.HELD) || canWrite());
     }
@@ -183,14 +188,26 @@ final class StatementPlan {
         if (operation == Operation.EXECUTE && is(Fact.PRECEDES_TRANSACTION)) {
             return Placement.UNDECIDED;
         }
-        return is(Fact.CONVERSATION) && (is(Fact.HELD) || beginsHeld())
+        return is(Fact.CONVERSATION) && (is(Fact.HELD) || holdsWrites() || holdsReads())
                 ? Placement.HELD_TRANSACTION
                 : Placement.EARLY_BRANCH;
     }
 
-    /** A read-only transaction with no earlier held work to read does not need to hold a connection. */
-    private boolean beginsHeld() throws SQLException {
+    private boolean holdsWrites() throws SQLException {
         return !is(Fact.RESERVE_POOL) && !is(Fact.DECLARED_READ_ONLY) && !is(Fact.READ_ONLY_ACCOUNT);
+    }
+
+    /**
+     * A reader holds nothing, unless the server would check a later write against its read, which it does only within one
+     * transaction. Writes that commit immediately are not in that transaction: it would miss them or block them.
+     */
+    private boolean holdsReads() throws SQLException {
+        return is(Fact.JOINS_STATEMENTS)
+                && !is(Fact.AUTO_COMMIT_WRITES_ALLOWED)
+                && !is(Fact.RESERVE_POOL)
+                && !is(Fact.READ_ONLY_POOL)
+                && is(Fact.READS_CONFLICT)
+                && is(Fact.PRIMARY);
     }
 
     private boolean canWrite() throws SQLException {

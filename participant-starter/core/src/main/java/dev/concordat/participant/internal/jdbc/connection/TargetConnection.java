@@ -151,6 +151,15 @@ final class TargetConnection implements ApplicationConnection {
         requestedIsolation = level == initialIsolation ? 0 : level;
     }
 
+    boolean detectsReadConflicts() throws SQLException {
+        return enlistment.readConflicts().areDetected(guard, requestedIsolation);
+    }
+
+    /** Whether the connection is read-only without the application's request. */
+    boolean isFromReadOnlyPool() throws SQLException {
+        return route.hasReadOnlyPool() || (!readOnlyRequested && isDeclaredReadOnly());
+    }
+
     /** Spring sets no level that the connection seems to have already. */
     @Override
     public int requestedIsolation() {
@@ -280,10 +289,19 @@ final class TargetConnection implements ApplicationConnection {
     @Override
     public void transferOwnership() throws SQLException {
         marked = null;
+        BorrowedConnection own = borrowed();
+        boolean inTransaction = guard.driver().state() == DriverView.State.OPEN;
         if (isSingleStatement()) {
-            borrowed().setAutoCommit(false);
+            own.setAutoCommit(false);
         }
         replace();
+        if (readOnlyRequested) {
+            // Later work may write. The mode cannot change inside a transaction, such as one that setSchema has opened.
+            if (inTransaction) {
+                own.connection().commit();
+            }
+            own.setReadOnly(false);
+        }
     }
 
     private void replace() throws SQLException {

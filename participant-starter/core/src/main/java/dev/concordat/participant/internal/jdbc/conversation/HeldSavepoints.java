@@ -48,6 +48,10 @@ final class HeldSavepoints {
                             instanceMark,
                             heldConnection.session().ordinal());
             begun = true;
+            if (readOnly) {
+                // This savepoint only limits the read-only mode.
+                push(true);
+            }
             return null;
         }
         return push(readOnly);

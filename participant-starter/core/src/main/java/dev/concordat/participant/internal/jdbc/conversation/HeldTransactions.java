@@ -165,6 +165,7 @@ public final class HeldTransactions implements AutoCloseable {
         SessionProfile profile = holds(scope.transaction()) || hasEnded(scope.transaction())
                 ? applicationConnection.profile(scope.transaction())
                 : applicationConnection.profileBeforeHolding(scope.transaction(), sessionMark);
+        HeldWork.Kind kind = kindOf(applicationConnection);
         while (true) {
             HeldTransaction held;
             boolean isNew = false;
@@ -176,11 +177,10 @@ public final class HeldTransactions implements AutoCloseable {
                 }
             }
             if (isNew) {
-                return beginFirst(scope, held, applicationConnection);
+                return beginFirst(scope, held, applicationConnection, kind);
             }
             held.checkTurn(scope);
             held.session().checkIsolation(scope, applicationConnection.requestedIsolation(), profile);
-            HeldWork.Kind kind = kindOf(applicationConnection, applicationConnection.isDeclaredReadOnly());
             applicationConnection.returnToPool();
             HeldWork work = new HeldWork(scope, BranchTransaction.assignId(scope.branches(), tag), held, kind);
             try {
@@ -223,8 +223,9 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Begins the first unit of work. The application gives up the connection here, even if this fails. */
     private static HeldWork beginFirst(
-            BranchScope scope, HeldTransaction held, ApplicationConnection applicationConnection) throws SQLException {
-        HeldWork work = new HeldWork(scope, held.key().branch(), held, kindOf(applicationConnection, false));
+            BranchScope scope, HeldTransaction held, ApplicationConnection applicationConnection, HeldWork.Kind kind)
+            throws SQLException {
+        HeldWork work = new HeldWork(scope, held.key().branch(), held, kind);
         try {
             applicationConnection.transferOwnership();
             held.begin(work);
@@ -236,11 +237,11 @@ public final class HeldTransactions implements AutoCloseable {
         return work;
     }
 
-    private static HeldWork.Kind kindOf(ApplicationConnection connection, boolean readOnly) {
+    private static HeldWork.Kind kindOf(ApplicationConnection connection) throws SQLException {
         if (connection.isSingleStatement()) {
             return HeldWork.Kind.STATEMENT;
         }
-        return readOnly ? HeldWork.Kind.READ_ONLY_TRANSACTION : HeldWork.Kind.TRANSACTION;
+        return connection.isDeclaredReadOnly() ? HeldWork.Kind.READ_ONLY_TRANSACTION : HeldWork.Kind.TRANSACTION;
     }
 
     /** Begins a branch. */

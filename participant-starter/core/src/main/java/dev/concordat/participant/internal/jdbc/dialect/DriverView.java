@@ -40,6 +40,9 @@ public interface DriverView {
     /** Whether the server confirms that the open transaction has written; false if the product cannot report that. */
     boolean hasWritten(Connection connection) throws SQLException;
 
+    /** Queries the session's defaults. Leaves no transaction open that was not open before. */
+    SessionDefaults defaults(Connection connection) throws SQLException;
+
     /** Queries the session's profile. Leaves no transaction open that was not open before. */
     SessionProfile profile(Connection connection) throws SQLException;
 

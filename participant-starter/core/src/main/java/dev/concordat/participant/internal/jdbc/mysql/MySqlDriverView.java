@@ -3,16 +3,27 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import dev.concordat.participant.internal.jdbc.dialect.SessionDefaults;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A session of MySQL or MariaDB. With an unknown driver the state is unknown, and branches are refused. */
 final class MySqlDriverView implements DriverView {
+
+    /** MariaDB before 11.1 has only the short names. */
+    private static final List<String> DEFAULTS = List.of(
+            "transaction_isolation",
+            "tx_isolation",
+            "transaction_read_only",
+            "tx_read_only",
+            "innodb_snapshot_isolation");
 
     private final @Nullable PhysicalConnection physical;
     private final Sessions.Session session;
@@ -128,6 +139,19 @@ final class MySqlDriverView implements DriverView {
             return new SessionProfile(
                     schema, user, withIsolation ? isolation(row.getString(3)) : connection.getTransactionIsolation());
         });
+    }
+
+    /** The drivers implement {@link Connection#setReadOnly} with the session's setting, which then is no default. */
+    @Override
+    public SessionDefaults defaults(Connection connection) throws SQLException {
+        Map<String, String> values = Rows.show(connection, "show session variables", DEFAULTS);
+        String prefix = values.containsKey("transaction_isolation") ? "transaction_" : "tx_";
+        return new SessionDefaults(
+                isolation(String.valueOf(values.get(prefix + "isolation"))),
+                "ON".equals(values.get("innodb_snapshot_isolation"))
+                        ? Connection.TRANSACTION_REPEATABLE_READ
+                        : Connection.TRANSACTION_SERIALIZABLE,
+                "ON".equals(values.get(prefix + "read_only")) && !isReadOnly(connection));
     }
 
     /** MySQL has it since 8, and MariaDB since 11.1. */

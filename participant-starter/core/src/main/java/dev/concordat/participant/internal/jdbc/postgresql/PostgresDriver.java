@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import dev.concordat.participant.internal.jdbc.dialect.SessionDefaults;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.protocol.TransactionId;
@@ -26,6 +27,9 @@ final class PostgresDriver implements DriverView {
     private static final String PROFILE =
             "select pg_catalog.current_database() || pg_catalog.current_schemas(false)::text,"
                     + " current_user::text, pg_catalog.current_setting('transaction_isolation')";
+
+    private static final String DEFAULTS = "select pg_catalog.current_setting('default_transaction_isolation'),"
+            + " pg_catalog.current_setting('default_transaction_read_only')";
 
     private final @Nullable Connection physical;
     private final PostgresRules rules;
@@ -111,13 +115,32 @@ final class PostgresDriver implements DriverView {
         if (!row.next()) {
             throw new SQLException("The server did not return the schema of the session");
         }
-        int isolation =
-                switch (row.getString(3)) {
-                    case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
-                    case "repeatable read" -> Connection.TRANSACTION_REPEATABLE_READ;
-                    default -> Connection.TRANSACTION_READ_COMMITTED;
-                };
-        return new SessionProfile(row.getString(1), row.getString(2), isolation);
+        return new SessionProfile(row.getString(1), row.getString(2), isolation(row.getString(3)));
+    }
+
+    private static int isolation(String name) {
+        return switch (name) {
+            case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
+            case "repeatable read" -> Connection.TRANSACTION_REPEATABLE_READ;
+            default -> Connection.TRANSACTION_READ_COMMITTED;
+        };
+    }
+
+    @Override
+    public SessionDefaults defaults(Connection connection) throws SQLException {
+        return physical != null && state() == State.IDLE
+                ? BorrowedConnection.inAutoCommit(physical, () -> queryDefaults(physical))
+                : queryDefaults(connection);
+    }
+
+    private static SessionDefaults queryDefaults(Connection connection) throws SQLException {
+        return Sql.query(connection, DEFAULTS, row -> {
+            row.next();
+            return new SessionDefaults(
+                    isolation(row.getString(1)),
+                    Connection.TRANSACTION_REPEATABLE_READ,
+                    row.getString(2).equals("on"));
+        });
     }
 
     /** Returns a value that identifies the session's open transaction; null if the session cannot be queried. */

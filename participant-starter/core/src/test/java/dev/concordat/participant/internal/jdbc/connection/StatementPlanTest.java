@@ -55,6 +55,16 @@ class StatementPlanTest {
             single | EXECUTE          | CALLED_BACK_ELSEWHERE HELD_ELSEWHERE INDEPENDENT_WORK        | INDEPENDENT_TRANSACTION
             single | EXECUTE          | CALLED_BACK_ELSEWHERE                                        | HELD_TRANSACTION
 
+            single | CREATE EXECUTE   | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT                     | HELD_STATEMENT
+            single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY                                    | GUARDED_STATEMENT
+            single | EXECUTE          | AUTO_COMMIT QUERY REPLICA READS_CONFLICT                     | GUARDED_STATEMENT
+            single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT READ_ONLY_POOL      | GUARDED_STATEMENT
+            single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT RESERVE_POOL        | GUARDED_STATEMENT
+            single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT AUTO_COMMIT_WRITES_ALLOWED | GUARDED_STATEMENT
+            single | CREATE EXECUTE   | DECLARED_READ_ONLY PRIMARY READS_CONFLICT                    | HELD_TRANSACTION
+            single | EXECUTE          | READ_ONLY_ACCOUNT READS_CONFLICT                             | EARLY_BRANCH
+            held   | EXECUTE          | DECLARED_READ_ONLY PRIMARY READS_CONFLICT                    | EARLY_BRANCH
+
             held   | CREATE SAVEPOINT |                                                              | HELD_TRANSACTION
             held   | EXECUTE DIRECT   |                                                              | HELD_TRANSACTION
             held   | CREATE SAVEPOINT | AUTO_COMMIT HELD                                             | UNDECIDED
@@ -84,7 +94,7 @@ class StatementPlanTest {
 
     /** The facts that need a physical connection or a query. */
     private static final Set<Fact> FROM_DATABASE =
-            EnumSet.of(Fact.HELD_ELSEWHERE, Fact.REPLICA, Fact.READ_ONLY_ACCOUNT);
+            EnumSet.of(Fact.HELD_ELSEWHERE, Fact.READS_CONFLICT, Fact.PRIMARY, Fact.REPLICA, Fact.READ_ONLY_ACCOUNT);
 
     record Row(Operation operation, List<Fact> facts, Placement placement) {}
 
