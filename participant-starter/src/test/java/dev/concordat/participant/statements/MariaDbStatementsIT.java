@@ -27,6 +27,34 @@ class MariaDbStatementsIT {
     }
 
     @Nested
+    class ReadIsolationCases extends ReadIsolationContract {
+        ReadIsolationCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    class ExhaustedPoolCases extends ExhaustedPoolContract {
+        ExhaustedPoolCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    class SavepointsCases extends SavepointsContract {
+        SavepointsCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    class FetchSizeCases extends FetchSizeContract {
+        FetchSizeCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class RoutingCases extends RoutingContract {
         RoutingCases() {
             super(service);

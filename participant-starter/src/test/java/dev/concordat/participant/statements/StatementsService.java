@@ -29,10 +29,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.springframework.boot.WebApplicationType;
@@ -60,6 +66,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * A running service with {@code concordat.single-transaction}. Each of its schemas has a table {@code item}. Its DataSource
  * beans are {@code main}, {@code manual} without auto-commit, {@code routing}, and {@code opaque}, which routes unobserved.
+ * See {@link #isolatedPools} for the others.
  */
 final class StatementsService implements AutoCloseable {
 
@@ -123,6 +130,10 @@ final class StatementsService implements AutoCloseable {
     }
 
     StatementsService(boolean postgres) {
+        this(postgres, false);
+    }
+
+    StatementsService(boolean postgres, boolean strict) {
         this.postgres = postgres;
         if (postgres) {
             createPostgresSchemas();
@@ -138,7 +149,7 @@ final class StatementsService implements AutoCloseable {
                                 ? "create function add_item(text) returns int language sql as 'insert into item (name) values ($1) returning 1'"
                                 : "create function add_item(n text) returns int deterministic begin insert into item (name) values (n); return 1; end");
         mainPool = pool("main");
-        context = start();
+        context = start(strict);
         jdbc = jdbc("main");
         local = new TransactionTemplate(bean(JdbcTransactionManager.class));
     }
@@ -178,7 +189,7 @@ final class StatementsService implements AutoCloseable {
         schemas.put("clerk", MySqlDriver.MARIADB.of(server.createDatabase()));
     }
 
-    private ConfigurableApplicationContext start() {
+    private ConfigurableApplicationContext start(boolean strict) {
         StubCoordinator coordinator = new StubCoordinator();
         resources.add(0, coordinator);
         String excluded = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
@@ -191,6 +202,9 @@ final class StatementsService implements AutoCloseable {
                 .initializers((GenericApplicationContext beans) -> {
                     beans.registerBean("main", DataSource.class, () -> mainPool, bean -> bean.setPrimary(true));
                     beans.registerBean("manual", DataSource.class, () -> manual, bean -> bean.setDependsOn("main"));
+                    isolatedPools()
+                            .forEach((name, pool) -> beans.registerBean(
+                                    name, DataSource.class, () -> pool, bean -> bean.setDependsOn("main")));
                     beans.registerBean("routing", DataSource.class, this::routing);
                     beans.registerBean("opaque", DataSource.class, this::opaque);
                 })
@@ -199,12 +213,42 @@ final class StatementsService implements AutoCloseable {
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + excluded,
                         "--concordat.single-transaction=true",
+                        "--concordat.strict=" + strict,
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.start-wait=0s",
                         "--concordat.recovery.grace=1h",
                         "--concordat.participant.writes-outside=allow",
                         "--concordat.participant.drain=0s");
+    }
+
+    /** Returns pools at levels that detect conflicts with reads. MySQL has only one such level. */
+    private Map<String, DataSource> isolatedPools() {
+        HikariDataSource repeatable = serializablePool();
+        if (postgres || MySqlServer.shared().isMariaDb()) {
+            repeatable.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+            repeatable.setConnectionInitSql(postgres ? null : "set innodb_snapshot_isolation = on");
+        }
+        HikariDataSource readOnlyPool = serializablePool();
+        readOnlyPool.setReadOnly(true);
+        HikariDataSource readOnlySessions = serializablePool();
+        readOnlySessions.setConnectionInitSql(
+                postgres ? "set default_transaction_read_only = on" : "set session transaction read only");
+        return Map.of(
+                "serializable",
+                serializablePool(),
+                "repeatable",
+                repeatable,
+                "readOnlyPool",
+                readOnlyPool,
+                "readOnlySessions",
+                readOnlySessions);
+    }
+
+    private HikariDataSource serializablePool() {
+        HikariDataSource pool = pool("main");
+        pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+        return pool;
     }
 
     private DataSource routing() {
@@ -289,6 +333,35 @@ final class StatementsService implements AutoCloseable {
         });
         // The stub coordinator delivers no orders.
         inDoubt().forEach(bean(Databases.class).resource()::commit);
+    }
+
+    /** Runs the work in several global transactions at the same time, and returns their failures. */
+    List<Throwable> concurrently(int count, Work work) throws InterruptedException {
+        Callable<TransactionId> task = () -> {
+            TransactionId id = bean(GlobalTransactionTemplate.class)
+                    .execute(GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofMinutes(4)), transaction -> {
+                        work.run();
+                        return BranchScope.current().orElseThrow().transaction();
+                    });
+            inDoubt().stream()
+                    .filter(branch -> branch.transaction().equals(id))
+                    .forEach(bean(Databases.class).resource()::commit);
+            return id;
+        };
+        List<Throwable> failures = new ArrayList<>();
+        ExecutorService threads = Executors.newFixedThreadPool(count);
+        try {
+            for (Future<TransactionId> result : threads.invokeAll(Collections.nCopies(count, task))) {
+                try {
+                    result.get();
+                } catch (ExecutionException e) {
+                    failures.add(e.getCause());
+                }
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        return failures;
     }
 
     /** Another service's conversation, which calls this one. */

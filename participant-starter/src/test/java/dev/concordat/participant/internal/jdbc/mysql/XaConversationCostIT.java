@@ -40,12 +40,12 @@ class XaConversationCostIT extends ConversationCostContract {
     }
 
     /**
-     * The driver switches auto-commit off in each call, and on again after a later call and after the vote. MySQL has no compound
+     * The driver switches auto-commit off in the first call, and on again after the vote. MySQL has no compound
      * statements, so each statement is a round trip.
      */
     @Override
     protected Cost expected() {
-        return MySqlServer.shared().isMariaDb() ? new Cost(4, 4, 2, 2) : new Cost(5, 5, 6, 2);
+        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 2) : new Cost(5, 2, 6, 2);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
