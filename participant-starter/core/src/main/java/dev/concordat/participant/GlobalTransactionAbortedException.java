@@ -24,4 +24,21 @@ public class GlobalTransactionAbortedException extends GlobalTransactionExceptio
     public String reason() {
         return reason;
     }
+
+    /**
+     * Returns whether the {@link #reason()} is temporary, as a timeout or an unreachable service is, so that the same work may
+     * succeed in a new transaction. It is false if that depends on the cause, and for a reason that this version does not know.
+     */
+    public boolean isTransient() {
+        return switch (reason) {
+            case "deadline-passed",
+                    "coordinator-unavailable",
+                    "deadlock",
+                    "lost-call",
+                    "participant-unreachable",
+                    "prepare-timeout",
+                    "in-doubt-inquiry" -> true;
+            default -> false;
+        };
+    }
 }
