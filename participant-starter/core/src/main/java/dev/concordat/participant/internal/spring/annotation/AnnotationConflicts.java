@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotationSelectors;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Reports every {@code @GlobalTransactional} that can never work, or whose attributes are ignored. */
 final class AnnotationConflicts {
@@ -38,7 +40,14 @@ final class AnnotationConflicts {
     /** Only a warning in strict mode too, because milliseconds may be intended. */
     private final Set<Conflict> unitless = new LinkedHashSet<>();
 
+    private final Set<String> withoutLocalTransaction = new TreeSet<>();
+    private final LocalTransactionCheck localTransactions;
+
     private record Conflict(String location, String problem) {}
+
+    AnnotationConflicts(LocalTransactionCheck localTransactions) {
+        this.localTransactions = localTransactions;
+    }
 
     void check(Class<?> type) {
         checkOptions(type, type.getName());
@@ -56,6 +65,10 @@ final class AnnotationConflicts {
             addFailureOf(location, () -> KeyExpression.parse(annotation, method, type));
             addFailureOf(location, () -> LockExpressions.parse(method, annotation.locks()));
             addFailureOf(location, () -> ResumeExpression.parse(method, annotation.resume()));
+            // The definition of a lazy bean may name a supertype, which lacks the annotations of the bean's class.
+            if ((exact || method.isDefault()) && !ReflectionUtils.isObjectMethod(method)) {
+                localTransactions.check(method, type, annotation).ifPresent(withoutLocalTransaction::add);
+            }
             // The expressions of a class need not fit its setters, or other methods that no caller uses.
             if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransactional.class)) {
                 ExpressionNames names =
@@ -83,6 +96,7 @@ final class AnnotationConflicts {
         if (!found.isEmpty()) {
             mode.warnOrFail(() -> found.forEach(AnnotationConflicts::warn), this::failure);
         }
+        localTransactions.report(withoutLocalTransaction);
     }
 
     private static void warn(Conflict conflict) {

@@ -17,6 +17,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -30,11 +31,13 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
 
     private final ConfigurableListableBeanFactory beans;
     private final StrictMode mode;
+    private final LocalTransactionCheck localTransactions;
     private final Map<String, Object> createdDuringStartup = new ConcurrentHashMap<>();
     private final Set<Class<?>> verified = ConcurrentHashMap.newKeySet();
     private volatile boolean started;
 
-    public AnnotationVerifier(ConfigurableListableBeanFactory beans, StrictMode mode) {
+    public AnnotationVerifier(ConfigurableListableBeanFactory beans, StrictMode mode, Environment environment) {
+        this.localTransactions = new LocalTransactionCheck(beans, environment);
         this.beans = beans;
         this.mode = mode;
     }
@@ -51,7 +54,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
 
     @Override
     public void afterSingletonsInstantiated() {
-        AnnotationConflicts conflicts = new AnnotationConflicts();
+        AnnotationConflicts conflicts = new AnnotationConflicts(localTransactions);
         for (String name : beans.getBeanDefinitionNames()) {
             if (!beans.getBeanDefinition(name).isAbstract()) {
                 verifyDefinition(name, conflicts);
@@ -91,7 +94,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
             return;
         }
         Class<?> userClass = ClassUtils.getUserClass(type);
-        AnnotationConflicts conflicts = new AnnotationConflicts();
+        AnnotationConflicts conflicts = new AnnotationConflicts(localTransactions);
         for (Method method : methodsOf(userClass)) {
             warnOrFail(() -> AnnotationPlacement.check(method, bean, false));
             if (beans.containsBeanDefinition(name)) {

@@ -8,7 +8,7 @@ import org.springframework.core.env.Environment;
 /**
  * The rules of transactions that begin in this service.
  *
- * @param singleTransaction Whether a global transaction that begins here behaves like one local transaction: every
+ * @param singleTransaction Whether a global transaction that begins here continues one local transaction per database: every
  *     statement joins and sees earlier writes, and any exception aborts. Recommended in every service.
  */
 @ConfigurationProperties("concordat")

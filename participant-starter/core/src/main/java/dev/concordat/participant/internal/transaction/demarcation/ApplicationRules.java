@@ -43,7 +43,8 @@ public final class ApplicationRules {
         return own.isEmpty() ? defaults() : own;
     }
 
-    private List<TransactionAttribute> find(Method method, Class<?> type) {
+    /** Returns the attributes of the method's own local transaction; empty if it has none. */
+    public List<TransactionAttribute> find(Method method, Class<?> type) {
         return sources.obtain().stream()
                 .map(source -> source.getTransactionAttribute(method, type))
                 .filter(Objects::nonNull)

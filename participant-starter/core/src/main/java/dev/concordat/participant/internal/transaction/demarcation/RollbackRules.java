@@ -69,7 +69,12 @@ public record RollbackRules(
     }
 
     private Stream<RollbackRuleAttribute> noRollbackRules() {
-        return application.get().stream()
+        return noRollbackRules(application.get());
+    }
+
+    /** Returns the {@code noRollbackFor} rules of local transactions. */
+    public static Stream<RollbackRuleAttribute> noRollbackRules(List<TransactionAttribute> attributes) {
+        return attributes.stream()
                 .flatMap(attribute -> attribute instanceof RuleBasedTransactionAttribute ruleBased
                         ? ruleBased.getRollbackRules().stream()
                         : Stream.empty())

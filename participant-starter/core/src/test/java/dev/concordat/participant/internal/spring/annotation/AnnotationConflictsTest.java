@@ -18,6 +18,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
 import reactor.core.publisher.Flux;
@@ -227,6 +228,6 @@ class AnnotationConflictsTest {
     private static void start(Class<?> lazyBean, StrictMode mode) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerBeanDefinition("bean", new RootBeanDefinition(lazyBean));
-        new AnnotationVerifier(beans, mode).afterSingletonsInstantiated();
+        new AnnotationVerifier(beans, mode, new StandardEnvironment()).afterSingletonsInstantiated();
     }
 }

@@ -28,7 +28,8 @@ class AnnotationPlacementTest {
             .withInitializer(context -> ((GenericApplicationContext) context)
                     .registerBean(
                             AnnotationVerifier.class,
-                            () -> new AnnotationVerifier(context.getBeanFactory(), StrictMode.OFF)));
+                            () -> new AnnotationVerifier(
+                                    context.getBeanFactory(), StrictMode.OFF, context.getEnvironment())));
 
     static class FinalMethod {
         @GlobalTransactional

@@ -157,7 +157,9 @@ class AnnotationVerifierTest {
 
     private static AnnotationConfigApplicationContext start(Class<?> bean, StrictMode mode) {
         var context = new AnnotationConfigApplicationContext();
-        context.registerBean(AnnotationVerifier.class, () -> new AnnotationVerifier(context.getBeanFactory(), mode));
+        context.registerBean(
+                AnnotationVerifier.class,
+                () -> new AnnotationVerifier(context.getBeanFactory(), mode, context.getEnvironment()));
         context.register(bean);
         context.refresh();
         return context;
