@@ -10,7 +10,7 @@ import java.util.WeakHashMap;
  * Tracks the parts of a cache whose rows a branch has changed, until its outcome. An ORM invalidates them when the local
  * transaction ends, after which reads would cache the old rows again. Thread-safe.
  *
- * @param <R> what the ORM invalidates as a whole, such as a table or a namespace
+ * @param <R> what the ORM invalidates as a whole, such as a table, a namespace or a key
  */
 public final class PendingChanges<R> {
 
@@ -24,8 +24,8 @@ public final class PendingChanges<R> {
 
     public synchronized void remove(R region, Object owner) {
         Set<Object> pending = owners.get(region);
-        if (pending != null) {
-            pending.remove(owner);
+        if (pending != null && pending.remove(owner) && pending.isEmpty()) {
+            owners.remove(region);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.adapter.hibernate;
 
-import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.util.ArrayList;
 import java.util.List;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
@@ -27,7 +26,6 @@ import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -102,12 +100,8 @@ public final class CacheListener
                 ReflectionUtils.invokeMethod(ClassUtils.getMethod(event.getClass(), "getSession"), event);
     }
 
-    private static boolean isBranch() {
-        return BranchScope.current().isPresent() && TransactionSynchronizationManager.isSynchronizationActive();
-    }
-
     private static void onChange(Object event, EntityPersister persister, Object id) {
-        SharedSessionContractImplementor session = isBranch() ? sessionOf(event) : null;
+        SharedSessionContractImplementor session = CacheLocks.isInBranch() ? sessionOf(event) : null;
         if (session == null) {
             return;
         }
@@ -124,7 +118,7 @@ public final class CacheListener
 
     private static void onChange(AbstractCollectionEvent event) {
         // The collection events of a stateless session have no session.
-        SharedSessionContractImplementor session = isBranch() ? sessionOf(event) : null;
+        SharedSessionContractImplementor session = CacheLocks.isInBranch() ? sessionOf(event) : null;
         Object id = event.getAffectedOwnerIdOrNull();
         if (session == null || id == null) {
             return;

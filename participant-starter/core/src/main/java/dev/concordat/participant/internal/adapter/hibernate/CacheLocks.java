@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.adapter.hibernate;
 
+import dev.concordat.participant.internal.support.PendingChanges;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,11 +27,18 @@ final class CacheLocks implements TransactionSynchronization {
     private final SessionFactoryImplementor factory;
     private final Map<Entry, @Nullable SoftLock> locked = new LinkedHashMap<>();
     private final Set<String> spaces = new LinkedHashSet<>();
+    private final Set<CachedDomainDataAccess> regions = new LinkedHashSet<>();
+    private final PendingChanges<Object> pending;
 
     private record Entry(CachedDomainDataAccess cache, Object key) {}
 
     private CacheLocks(SessionFactoryImplementor factory) {
         this.factory = factory;
+        this.pending = factory.getCache() instanceof SnapshotAwareCache cache ? cache.pending : new PendingChanges<>();
+    }
+
+    static boolean isInBranch() {
+        return BranchScope.current().isPresent() && TransactionSynchronizationManager.isSynchronizationActive();
     }
 
     /** Returns the locks of the current thread's local transaction, creating them on first use. */
@@ -67,9 +76,8 @@ final class CacheLocks implements TransactionSynchronization {
 
     synchronized void addQuerySpaces(Serializable[] querySpaces) {
         for (Serializable space : querySpaces) {
-            if (spaces.add(space.toString()) && factory.getCache() instanceof SnapshotAwareCache cache) {
-                cache.pendingTables.add(space.toString(), this);
-            }
+            spaces.add(space.toString());
+            pending.add(space.toString(), this);
         }
     }
 
@@ -77,7 +85,14 @@ final class CacheLocks implements TransactionSynchronization {
         Entry entry = new Entry(cache, key);
         if (!locked.containsKey(entry)) {
             locked.put(entry, cache.lockItem(session, key, null));
+            // Only the read-write strategy has real locks, and a bulk update removes them.
+            pending.add(key, this);
         }
+    }
+
+    synchronized void lockRegion(CachedDomainDataAccess cache) {
+        regions.add(cache);
+        pending.add(cache.getRegion(), this);
     }
 
     @Override
@@ -91,7 +106,7 @@ final class CacheLocks implements TransactionSynchronization {
     }
 
     private synchronized void release() {
-        if (locked.isEmpty() && spaces.isEmpty()) {
+        if (locked.isEmpty() && spaces.isEmpty() && regions.isEmpty()) {
             return;
         }
         try (StatelessSession session = factory.openStatelessSession()) {
@@ -99,13 +114,16 @@ final class CacheLocks implements TransactionSynchronization {
             List<Entry> entries = new ArrayList<>(locked.keySet());
             for (Entry entry : entries) {
                 entry.cache().unlockItem(implementor, entry.key(), locked.remove(entry));
+                pending.remove(entry.key(), this);
             }
+            // An instance that shares the cache may have stored the old rows again.
+            regions.forEach(CachedDomainDataAccess::evictAll);
+            regions.forEach(cache -> pending.remove(cache.getRegion(), this));
+            regions.clear();
             if (factory.getSessionFactoryOptions().isQueryCacheEnabled()) {
                 factory.getCache().getTimestampsCache().invalidate(spaces.toArray(String[]::new), implementor);
             }
-            if (factory.getCache() instanceof SnapshotAwareCache cache) {
-                spaces.forEach(space -> cache.pendingTables.remove(space, this));
-            }
+            spaces.forEach(space -> pending.remove(space, this));
             spaces.clear();
         }
     }
