@@ -207,7 +207,7 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
         }
     }
 
-    /** Clears the cache of one session whenever the session enters or leaves a read. */
+    /** Clears the cache of one session whenever the session enters or leaves a read, and after a call back that may have written. */
     @Intercepts({
         @Signature(
                 type = Executor.class,
@@ -233,6 +233,7 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
 
         private final boolean bypassesSharedCaches;
         private @Nullable BranchScope lastRead;
+        private int lastCallBackCount;
 
         SessionCache(boolean bypassesSharedCaches) {
             this.bypassesSharedCaches = bypassesSharedCaches;
@@ -252,9 +253,13 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
                         "a plugin has replaced MyBatis' executor, so its second-level cache cannot be bypassed."
                                 + " Set cacheEnabled to false, or create the plugin's proxy with Plugin.wrap");
             }
-            if (read != lastRead) {
+            int callBackCount = BranchScope.current()
+                    .map(scope -> scope.branches().calls().callBackCount())
+                    .orElse(0);
+            if (read != lastRead || callBackCount != lastCallBackCount) {
                 ((Executor) invocation.getTarget()).clearLocalCache();
                 lastRead = read;
+                lastCallBackCount = callBackCount;
             }
             return invocation.proceed();
         }

@@ -31,6 +31,7 @@ public final class CallBranches {
     private final Set<BranchId> withWork = new LinkedHashSet<>();
     private final Set<BranchId> failed = new LinkedHashSet<>();
     private int workCount;
+    private int callsBack;
     private int unanswered;
     private boolean mayHaveUnnamedBranches;
     private boolean anyLost;
@@ -71,6 +72,13 @@ public final class CallBranches {
     /** Whether a call has returned an error response. */
     public boolean hasAnyFailed() {
         return anyFailed;
+    }
+
+    /** Returns how often a successful response has reported work in a branch that this service holds. */
+    public int callBackCount() {
+        synchronized (registry) {
+            return callsBack;
+        }
     }
 
     /** Whether this branch id belongs to a call that is still in flight. */
@@ -243,6 +251,7 @@ public final class CallBranches {
             writers += vote == Vote.READ_ONLY ? 0 : 1;
             if (vote == null) {
                 held.recordSuccess(entry).ifPresent(causes::add);
+                callsBack += entry.participant().equals(registry.participant()) ? 1 : 0;
                 continue;
             }
             branches.put(entry.branch(), new Voted(entry.participant(), vote));
