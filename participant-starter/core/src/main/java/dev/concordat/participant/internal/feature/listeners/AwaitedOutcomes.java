@@ -75,6 +75,7 @@ public final class AwaitedOutcomes implements SmartLifecycle {
         if (isFinished(own)) {
             run(own);
         } else {
+            callbacks.runOnThread();
             await(scope, callbacks, null);
         }
     }

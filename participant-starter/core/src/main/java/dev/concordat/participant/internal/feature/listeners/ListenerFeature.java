@@ -76,6 +76,7 @@ public final class ListenerFeature implements TransactionFeature {
                 .orElse(null);
         if (onePhase == OnePhaseOutcome.UNKNOWN) {
             callbacks.evict();
+            callbacks.runOnThread();
             return;
         }
         if (onePhase != null) {

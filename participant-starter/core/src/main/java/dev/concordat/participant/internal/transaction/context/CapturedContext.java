@@ -101,6 +101,11 @@ public final class CapturedContext {
         optional = true;
     }
 
+    /** Whether the application can have the result of this open task already. */
+    boolean mayHaveDelivered() {
+        return result.delivery() != Delivery.NONE && result.delivery() != Delivery.AFTER_END;
+    }
+
     boolean isOptional() {
         return optional;
     }

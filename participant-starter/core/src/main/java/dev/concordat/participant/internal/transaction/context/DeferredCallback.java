@@ -16,10 +16,19 @@ record DeferredCallback(
     }
 
     void afterCompletion(boolean committed) {
-        runSafely(() -> delegate.afterCompletion(
+        afterCompletion(
                 committed
                         ? TransactionSynchronization.STATUS_COMMITTED
-                        : TransactionSynchronization.STATUS_ROLLED_BACK));
+                        : TransactionSynchronization.STATUS_ROLLED_BACK);
+    }
+
+    void afterCompletion(int status) {
+        runSafely(() -> delegate.afterCompletion(status));
+    }
+
+    /** Returns a copy that runs with the values of its thread, and whose changes to them stay. */
+    DeferredCallback withoutThreadLocals() {
+        return new DeferredCallback(transaction, delegate, RegisteredThreadLocals.NONE.capture());
     }
 
     private void runSafely(Runnable callback) {

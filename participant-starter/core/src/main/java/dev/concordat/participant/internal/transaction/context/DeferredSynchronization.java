@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.context;
 
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -27,9 +28,13 @@ final class DeferredSynchronization implements TransactionSynchronization {
 
     /** Returns the callbacks of this thread's local transaction that depend on the outcome and are not deferred yet. */
     static List<TransactionSynchronization> candidates() {
+        return matching(SynchronizationClassifier::needsOutcome);
+    }
+
+    static List<TransactionSynchronization> matching(Predicate<TransactionSynchronization> condition) {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 ? TransactionSynchronizationManager.getSynchronizations().stream()
-                        .filter(SynchronizationClassifier::needsOutcome)
+                        .filter(condition)
                         .toList()
                 : List.of();
     }

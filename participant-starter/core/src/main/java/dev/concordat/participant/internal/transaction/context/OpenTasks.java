@@ -62,6 +62,23 @@ public final class OpenTasks {
         return used;
     }
 
+    /** Returns whether the commit needs to wait for no task. One that the method has joined may still be ending, so this waits briefly. */
+    boolean awaitJoined() {
+        lock.lock();
+        try {
+            long remaining = TaskResult.SIGNAL_TO_END.toNanos();
+            while (remaining > 0 && otherTasks().stream().anyMatch(CapturedContext::mayHaveDelivered)) {
+                remaining = changed.awaitNanos(remaining);
+            }
+            return otherTasks().isEmpty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Marks all open tasks as having done transactional work, because it is unknown which of them did. */
     void markAllParticipating() {
         lock.lock();

@@ -28,6 +28,7 @@ public final class ScopeCallbacks implements ScopeExtension {
     private final List<Entry> entries = new ArrayList<>();
     private final List<DeferredCallback> evictions = new ArrayList<>();
     private boolean closed;
+    private volatile @Nullable LocalTransaction initiatingTransaction;
 
     private static final class Entry {
 
@@ -38,9 +39,19 @@ public final class ScopeCallbacks implements ScopeExtension {
         /** False unless its local transaction, if it has one, has committed. */
         private volatile boolean kept;
 
+        /** Whether it has yet to run on the initiator's thread. */
+        private volatile boolean onThread;
+
+        /** Whether its {@code afterCompletion} has received an unknown status. */
+        private volatile boolean completed;
+
         Entry(DeferredCallback callback) {
             this.callback = callback;
             this.order = callback.delegate().getOrder();
+        }
+
+        DeferredCallback callback() {
+            return onThread ? callback.withoutThreadLocals() : callback;
         }
     }
 
@@ -77,9 +88,36 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     /** Passes the synchronizations of a committing local transaction that need the outcome to the {@link #current} scope. */
     public static void takeOverSynchronizations() {
-        current()
-                .ifPresent(callbacks -> DeferredSynchronization.replace(
-                        DeferredSynchronization.candidates(), callback -> replacementOf(callbacks.addEntry(callback))));
+        current().ifPresent(ScopeCallbacks::takeOverAll);
+    }
+
+    private void takeOverAll() {
+        List<TransactionSynchronization> onThread = findOnThread();
+        DeferredSynchronization.replace(
+                DeferredSynchronization.matching(
+                        callback -> onThread.contains(callback) || SynchronizationClassifier.needsOutcome(callback)),
+                callback -> {
+                    Entry entry = addEntry(callback);
+                    entry.onThread = onThread.contains(callback);
+                    return replacementOf(entry);
+                });
+    }
+
+    private List<TransactionSynchronization> findOnThread() {
+        if (LocalTransactions.innermost()
+                .filter(local -> local.equals(initiatingTransaction))
+                .isEmpty()) {
+            return List.of();
+        }
+        List<TransactionSynchronization> found =
+                DeferredSynchronization.matching(SynchronizationClassifier::completesOnThread);
+        // The commit waits for open tasks, which may in turn wait for a lock that a callback releases.
+        return found.isEmpty() || scope.tasks().awaitJoined() ? found : List.of();
+    }
+
+    /** Records the local transaction of the method that began the global one. No application code follows it on its thread. */
+    public void setInitiatingTransaction(LocalTransaction local) {
+        initiatingTransaction = local;
     }
 
     /** Takes over a synchronization of a transaction that Spring does not manage, and returns the one to register instead. */
@@ -169,6 +207,31 @@ public final class ScopeCallbacks implements ScopeExtension {
         return !entries.isEmpty() || !evictions.isEmpty();
     }
 
+    /**
+     * Runs the callbacks of a closed scope that cannot leave the initiator's thread, if {@link #run} has to wait. Without a
+     * decision, their {@code afterCommit} waits with the rest.
+     */
+    public void runOnThread() {
+        List<Entry> due =
+                entries.stream().filter(entry -> entry.onThread).sorted(ORDER).toList();
+        Optional<Boolean> decision = scope.completion().decision();
+        if (decision.isPresent()) {
+            entries.removeAll(due);
+            if (!decision.get()) {
+                due.forEach(entry -> entry.kept = false);
+            }
+            runInOrder(due, List.of());
+            return;
+        }
+        try (BranchScope.Binding independent = ExemptWrites.begin()) {
+            for (Entry entry : due) {
+                entry.callback().afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
+                entry.onThread = false;
+                entry.completed = true;
+            }
+        }
+    }
+
     /** Runs the evictions of a closed scope. They may run repeatedly. */
     public void evict() {
         evictions.forEach(eviction -> eviction.afterCompletion(false));
@@ -190,10 +253,16 @@ public final class ScopeCallbacks implements ScopeExtension {
                 .flatMap(callbacks -> callbacks.entries.stream())
                 .sorted(ORDER)
                 .toList();
+        runInOrder(ordered, all);
+    }
+
+    private static void runInOrder(List<Entry> ordered, List<ScopeCallbacks> evicting) {
         try (BranchScope.Binding independent = ExemptWrites.begin()) {
-            ordered.stream().filter(entry -> entry.kept).forEach(entry -> entry.callback.afterCommit());
-            all.forEach(ScopeCallbacks::evict);
-            ordered.forEach(entry -> entry.callback.afterCompletion(entry.kept));
+            ordered.stream().filter(entry -> entry.kept).forEach(entry -> entry.callback()
+                    .afterCommit());
+            evicting.forEach(ScopeCallbacks::evict);
+            ordered.stream().filter(entry -> !entry.completed).forEach(entry -> entry.callback()
+                    .afterCompletion(entry.kept));
         }
     }
 }

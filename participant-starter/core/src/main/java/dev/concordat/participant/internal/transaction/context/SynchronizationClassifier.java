@@ -33,6 +33,11 @@ final class SynchronizationClassifier {
     private static final Logger LOG = LoggerFactory.getLogger(SynchronizationClassifier.class);
     private static final String AFTER_COMMIT = "afterCommit";
     private static final String AFTER_COMPLETION = "afterCompletion";
+
+    /** Implements every method with an empty body. */
+    private static final String SPRING_ADAPTER =
+            "org.springframework.transaction.support.TransactionSynchronizationAdapter";
+
     private static final ClassValue<Boolean> NEEDS_OUTCOME = ClassValues.of(SynchronizationClassifier::classify);
 
     /** The packages whose callbacks only release resources, or themselves require a two-phase commit. */
@@ -53,7 +58,21 @@ final class SynchronizationClassifier {
     private static final ClassValue<Boolean> SENDS_AFTER_COMMIT =
             ClassValues.of(SynchronizationClassifier::sendsAfterCommit);
 
+    /** The packages of event listeners and cache locks, which need the actual outcome however late it is. */
+    private static final List<String> OUTCOME_PACKAGES =
+            List.of("org.springframework.transaction.event.", "dev.concordat.participant.internal.");
+
+    private static final ClassValue<Boolean> COMPLETES_ON_THREAD = ClassValues.of(type ->
+            Stream.concat(CLEANUP_PACKAGES.stream(), OUTCOME_PACKAGES.stream()).noneMatch(type.getName()::startsWith)
+                    && !followsSuspension(type)
+                    && overrides(type, AFTER_COMPLETION, int.class));
+
     private SynchronizationClassifier() {}
+
+    /** Returns whether {@code afterCompletion} may release something of its thread, such as a lock, that must outlast the commit. */
+    static boolean completesOnThread(TransactionSynchronization callback) {
+        return !OutboxCapture.covers(callback) && COMPLETES_ON_THREAD.get(callback.getClass());
+    }
 
     /** Returns whether a callback of this thread's local transaction could add work to the global one after the commit. */
     static boolean anyMayWorkAfterCommit() {
@@ -97,13 +116,17 @@ final class SynchronizationClassifier {
             }
             return false;
         }
-        if (overrides(type, "suspend") || overrides(type, "resume")) {
+        if (followsSuspension(type)) {
             return false;
         }
         return overrides(type, AFTER_COMMIT)
                 || (overrides(type, AFTER_COMPLETION, int.class)
                         && readsStatus(ClassUtils.getMethod(type, AFTER_COMPLETION, int.class)
                                 .getDeclaringClass()));
+    }
+
+    private static boolean followsSuspension(Class<?> type) {
+        return overrides(type, "suspend") || overrides(type, "resume");
     }
 
     /** Matches the method by name only, because each kind of resource has its own holder type in the signature. */
@@ -121,6 +144,7 @@ final class SynchronizationClassifier {
     /** Searches the class and its superclasses, but not its interfaces. */
     private static boolean declares(@Nullable Class<?> type, String name, Predicate<Method> matches) {
         return type != null
+                && !type.getName().equals(SPRING_ADAPTER)
                 && (Stream.of(type.getDeclaredMethods())
                                 .anyMatch(method -> method.getName().equals(name) && matches.test(method))
                         || declares(type.getSuperclass(), name, matches));

@@ -29,7 +29,7 @@ public final class TaskResult {
     }
 
     /** A task may signal its end with a latch or a DeferredResult, so its own future completes a little later. */
-    private static final Duration SIGNAL_TO_END = Duration.ofMillis(250);
+    static final Duration SIGNAL_TO_END = Duration.ofMillis(250);
 
     private final List<BranchId> branches = new ArrayList<>();
     private final List<BranchId> lateBranches = new ArrayList<>();

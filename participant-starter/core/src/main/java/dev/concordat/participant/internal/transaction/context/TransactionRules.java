@@ -6,7 +6,7 @@ import dev.concordat.protocol.PrepareMode;
  * Lists what {@code concordat.single-transaction} changes in one global transaction. The initiator chooses the rules, and
  * its callees follow them whatever their own setting is.
  *
- * @param singleTransaction whether the transaction must behave like one local transaction
+ * @param singleTransaction whether the transaction began with that setting
  * @param prepareMode when its branches prepare
  */
 public record TransactionRules(boolean singleTransaction, PrepareMode prepareMode) {
