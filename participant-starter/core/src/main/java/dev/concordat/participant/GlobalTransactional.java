@@ -12,6 +12,10 @@ import java.lang.annotation.Target;
  * and of the services that it calls commit together or not at all. With {@code concordat.single-transaction}, every
  * statement joins and any exception aborts. Without it, writes need {@code @Transactional}.
  *
+ * <p>Add it beside {@code @Transactional}, and that transaction extends to the services that it calls. It begins no local
+ * transaction itself, so without {@code @Transactional} JPA does not save changed entities. A method that only calls other
+ * services and should hold no connection declares {@code @Transactional(propagation = SUPPORTS)}.
+ *
  * <p>The decision is made when the method returns, and the caller gets the result only after a commit. {@link
  * GlobalTransactionAbortedException} means that nothing was committed. {@link UnknownOutcomeException} means that the
  * commit got no response in time.
@@ -45,7 +49,7 @@ public @interface GlobalTransactional {
      */
     Class<? extends Throwable>[] rollbackFor() default {};
 
-    /** Exceptions that do not abort. If {@link #rollbackFor()} matches too, the closest superclass wins. */
+    /** Exceptions that do not abort; list them in {@code @Transactional} too. If {@link #rollbackFor()} matches too, the closest superclass wins. */
     Class<? extends Throwable>[] noRollbackFor() default {};
 
     /**

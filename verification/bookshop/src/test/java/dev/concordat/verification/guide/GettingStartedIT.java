@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import javax.tools.ToolProvider;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,8 +34,6 @@ import org.xml.sax.InputSource;
 class GettingStartedIT {
 
     private static final Page PAGE = Page.of("getting-started.md");
-    private static final String CLASS_PATH =
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
 
     /** South starts first and never calls North. */
     private static final String UNUSED_PORT = "0";
@@ -49,18 +46,7 @@ class GettingStartedIT {
         Path source = Files.writeString(directory.resolve("Bank.java"), PAGE.file("src/main/java/bank/Bank.java"));
         Path settings = Files.writeString(
                 directory.resolve("application.yaml"), PAGE.file("src/main/resources/application.yaml"));
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                null,
-                                null,
-                                "-parameters",
-                                "-d",
-                                directory.toString(),
-                                "-cp",
-                                CLASS_PATH,
-                                source.toString()))
-                .isZero();
+        Examples.compile(source, directory);
 
         SharedServers sharedServers = SharedServers.shared();
         try (URLClassLoader classes = new URLClassLoader(
@@ -121,7 +107,8 @@ class GettingStartedIT {
 
         NodeList dependencies = pom.getElementsByTagName("dependency");
         assertThat(dependencies.getLength()).isPositive();
-        String jars = CLASS_PATH.replace("participant-starter/target/classes", "/concordat-spring-boot-starter-");
+        String jars =
+                Examples.CLASS_PATH.replace("participant-starter/target/classes", "/concordat-spring-boot-starter-");
         assertThat(IntStream.range(0, dependencies.getLength())
                         .mapToObj(i -> (Element) dependencies.item(i))
                         .map(dependency -> dependency

@@ -33,6 +33,17 @@ record Page(String text) {
         return block.group(1);
     }
 
+    /** Returns the first code block that contains this text. */
+    String blockWith(String part) {
+        return Pattern.compile("```[a-z]+\n(.*?)```", Pattern.DOTALL)
+                .matcher(text)
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(part))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the page has no code with " + part));
+    }
+
     /** Returns the command blocks below a heading. */
     List<String> commands(String heading) {
         int start = text.indexOf("\n## " + heading + "\n");
