@@ -33,7 +33,9 @@
  *
  * <p>A script is a sequential tree of annotated methods and calls, including calls back to a waiting service. With and
  * without a local transaction, it reads its writes, updates rows again, publishes events, sends messages and uses
- * Spring's cache. Checked exceptions, unchecked ones and duplicate keys propagate. These must be equal:
+ * Spring's cache. Most initiating methods have both annotations. With JPA they load an entity, change it by setters,
+ * cascade, call and change it again, with open-in-view on and off. Checked exceptions, unchecked
+ * ones and duplicate keys propagate. These must be equal:
  *
  * <ul>
  *   <li>the response or the type of the exception, and the result of every step;
@@ -42,17 +44,9 @@
  * </ul>
  *
  * <p>Different requests have no common order of events or messages. The monolith's cache is cleared after a rollback, because
- * the services must not serve aborted values. {@code ScriptGenerator} leaves out these programs:
- *
- * <ul>
- *   <li>those that also need {@code @Transactional} in a service without the starter: JPA's writes and lazy loads, and
- *       writes that nothing commits on a pool with auto-commit off;
- *   <li>a call back to a service that uses the rows of a persistence context or MyBatis session which is open there.
- *       Each request has its own, so neither sees the other's changes. With JPA, such a call does not write at all,
- *       because the waiting request's later changes would be refused;
- *   <li>writes in a read-only method, changes of a cached value without an eviction, and with JPA, deletes and duplicate
- *       keys.
- * </ul>
+ * the services must not serve aborted values. {@code Exemption} lists the code that the generator avoids, each with its line
+ * in the manual. Scripts have no caught failures, tasks, locks, suspended transactions or shared databases; the guide lists
+ * how those differ.
  *
  * <p>{@code MonolithControlIT} shows that each kind of difference is found without the setting. CI runs 25 scripts on
  * each of seven services, which cover all pools, libraries and both databases. A failure prints a shrunk script and the

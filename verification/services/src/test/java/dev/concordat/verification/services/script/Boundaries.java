@@ -8,7 +8,7 @@ import org.springframework.transaction.annotation.Transactional;
 /** A method for each way to annotate application code. Without the starter, {@code @GlobalTransactional} has no effect. */
 public class Boundaries {
 
-    /** What {@code concordat.single-transaction} promises to behave like. */
+    /** The reference for {@link #globalAndTransactional}. */
     @Transactional(rollbackFor = Exception.class)
     public String monolith(Callable<String> body) throws Exception {
         return body.call();
@@ -37,6 +37,13 @@ public class Boundaries {
     @GlobalTransactional
     @Transactional
     public String globalAndTransactional(Callable<String> body) throws Exception {
+        return body.call();
+    }
+
+    /** The form for a method that only calls. */
+    @GlobalTransactional
+    @Transactional(propagation = Propagation.SUPPORTS)
+    public String globalAndSupports(Callable<String> body) throws Exception {
         return body.call();
     }
 }

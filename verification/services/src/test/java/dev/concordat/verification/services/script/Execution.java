@@ -3,7 +3,9 @@ package dev.concordat.verification.services.script;
 import dev.concordat.verification.services.script.Operation.Block;
 import dev.concordat.verification.services.script.Operation.Boundary;
 import dev.concordat.verification.services.script.Operation.Call;
+import dev.concordat.verification.services.script.Operation.Edit;
 import dev.concordat.verification.services.script.Operation.Single;
+import dev.concordat.verification.services.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -58,6 +60,7 @@ public record Execution(Host host, int firstCustomer, List<String> steps, List<S
                             String nested = request + "/" + steps.size();
                             yield host.call(service, call.service(), () -> run(call.service(), nested, call.body()));
                         }
+                        case Edit edit -> edit(service, request, edit);
                         case Single single -> {
                             String result = execute(service, request, single).toString();
                             steps.add(single + "=" + result);
@@ -68,6 +71,16 @@ public record Execution(Host host, int firstCustomer, List<String> steps, List<S
         return results.toString();
     }
 
+    private String edit(int service, String request, Edit edit) throws Exception {
+        int customer = firstCustomer + edit.customer();
+        String item = edit.value() + "#" + customer;
+        Store.Loaded loaded = host.beans(service).store().load(customer);
+        steps.add("changed=" + loaded.change(edit.value(), "before " + item));
+        String result = run(service, request, edit.body());
+        steps.add("changed again=" + loaded.change(edit.value(), "after " + item));
+        return result;
+    }
+
     private String within(int service, Boundary boundary, Callable<String> body) throws Exception {
         Boundaries methods = host.beans(service).boundaries();
         return switch (boundary) {
@@ -75,6 +88,7 @@ public record Execution(Host host, int firstCustomer, List<String> steps, List<S
             case TRANSACTIONAL -> methods.transactional(body);
             case READ_ONLY -> methods.readOnly(body);
             case SUPPORTS -> methods.supports(body);
+            case GLOBAL_AND_SUPPORTS -> methods.globalAndSupports(body);
             case GLOBAL -> methods.global(body);
             case GLOBAL_AND_TRANSACTIONAL -> methods.globalAndTransactional(body);
         };
@@ -93,6 +107,7 @@ public record Execution(Host host, int firstCustomer, List<String> steps, List<S
             case DEPOSIT -> beans.balances().deposit(customer, value);
             case DEPOSIT_AND_EVICT -> beans.balances().depositAndEvict(customer, value);
             case DEPOSIT_AND_PUT -> beans.balances().depositAndPut(customer, value);
+            case DEPOSIT_IN_BULK -> done(() -> beans.store().depositInBulk(customer, value));
             case INSERT -> done(() -> beans.store().insert(customer, item));
             case DELETE -> done(() -> beans.store().delete(item));
             case PUBLISH ->

@@ -29,6 +29,14 @@ public sealed interface Operation {
         }
     }
 
+    /** Loads a customer and changes it, runs the body, and changes the same object again. */
+    record Edit(int customer, int value, List<Operation> body) implements Operation {
+        @Override
+        public String toString() {
+            return "EDIT(" + customer + ", " + value + ")" + body;
+        }
+    }
+
     enum Action {
         READ_BALANCE,
         READ_ITEMS,
@@ -37,6 +45,8 @@ public sealed interface Operation {
         DEPOSIT,
         DEPOSIT_AND_EVICT,
         DEPOSIT_AND_PUT,
+        /** With JPA, an update query, as a {@code @Modifying} method sends. */
+        DEPOSIT_IN_BULK,
         /** Fails with a duplicate key if the item exists. */
         INSERT,
         DELETE,
@@ -50,7 +60,7 @@ public sealed interface Operation {
 
         boolean writes() {
             return switch (this) {
-                case DEPOSIT, DEPOSIT_AND_EVICT, DEPOSIT_AND_PUT, INSERT, DELETE -> true;
+                case DEPOSIT, DEPOSIT_AND_EVICT, DEPOSIT_AND_PUT, DEPOSIT_IN_BULK, INSERT, DELETE -> true;
                 default -> false;
             };
         }
@@ -67,6 +77,11 @@ public sealed interface Operation {
         READ_ONLY,
         SUPPORTS,
         GLOBAL,
-        GLOBAL_AND_TRANSACTIONAL
+        GLOBAL_AND_TRANSACTIONAL,
+        GLOBAL_AND_SUPPORTS;
+
+        boolean requiresLocalTransaction() {
+            return this == TRANSACTIONAL || this == READ_ONLY || this == GLOBAL_AND_TRANSACTIONAL;
+        }
     }
 }

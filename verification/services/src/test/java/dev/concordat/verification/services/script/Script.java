@@ -4,6 +4,7 @@ import dev.concordat.verification.services.script.Operation.Action;
 import dev.concordat.verification.services.script.Operation.Block;
 import dev.concordat.verification.services.script.Operation.Boundary;
 import dev.concordat.verification.services.script.Operation.Call;
+import dev.concordat.verification.services.script.Operation.Edit;
 import dev.concordat.verification.services.script.Operation.Single;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ public record Script(int initiator, Block method, boolean warmCaches, boolean by
     /** Its balance is cached, so every change of it evicts or puts. */
     public static final int CACHED_CUSTOMER = 2;
 
-    /** Used by a call that comes back to a service which has an ORM session open. */
+    /** Used by a call that comes back to a service which has a persistence context open. */
     static final int CALLBACK_CUSTOMER = 3;
 
     /** Written by the listener that runs before the commit, and never read. */
@@ -82,6 +83,7 @@ public record Script(int initiator, Block method, boolean warmCaches, boolean by
                 switch (operation) {
                     case Single single -> Stream.of();
                     case Block block -> shorter(block.body()).map(body -> new Block(block.boundary(), body));
+                    case Edit edit -> shorter(edit.body()).map(body -> new Edit(edit.customer(), edit.value(), body));
                     case Call call -> shorter(call.body()).map(body -> new Call(call.service(), body));
                 };
         return Stream.concat(Stream.of(List.of()), smaller.map(List::of));

@@ -1,12 +1,11 @@
 package dev.concordat.verification.services.script;
 
 import dev.concordat.verification.services.plan.Service;
-import dev.concordat.verification.services.plan.Service.Access;
-import dev.concordat.verification.services.plan.Service.Setting;
 import dev.concordat.verification.services.script.Operation.Action;
 import dev.concordat.verification.services.script.Operation.Block;
 import dev.concordat.verification.services.script.Operation.Boundary;
 import dev.concordat.verification.services.script.Operation.Call;
+import dev.concordat.verification.services.script.Operation.Edit;
 import dev.concordat.verification.services.script.Operation.Single;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,10 +14,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Generates one script. The comparison excuses no difference, so everything that it leaves out is left out here. */
+/** Generates one script. It draws actions freely, and discards those to which an {@link Exemption} applies. */
 final class ScriptGenerator {
 
     private static final int MAX_DEPTH = 5;
+
+    /** Few item names, so that deletes find a row and inserts can collide. */
+    private static final int ITEMS = 3;
 
     /** No service can then receive a call while two of its requests are waiting. */
     private static final int MAX_NESTED_CALLS = 3;
@@ -43,6 +45,7 @@ final class ScriptGenerator {
             Action.DEPOSIT,
             Action.DEPOSIT_AND_EVICT,
             Action.DEPOSIT_AND_PUT,
+            Action.DEPOSIT_IN_BULK,
             Action.INSERT,
             Action.INSERT,
             Action.DELETE,
@@ -52,43 +55,17 @@ final class ScriptGenerator {
             Action.SEND,
             Action.SEND);
 
-    /**
-     * A position in the script.
-     *
-     * @param methods the annotated methods that this request is in
-     * @param caller the position of the call that made this request, or null
-     */
-    private record Place(int service, List<Boundary> methods, Place caller) {
-
-        Place in(Boundary boundary) {
-            return new Place(
-                    service,
-                    Stream.concat(methods.stream(), Stream.of(boundary)).toList(),
-                    caller);
-        }
-
-        List<Place> callers() {
-            return Stream.iterate(caller, place -> place != null, Place::caller).toList();
-        }
-
-        int depth() {
-            return methods.size() + (caller == null ? 0 : 1 + caller.depth());
-        }
-
-        boolean isInTransaction() {
-            return methods.stream().anyMatch(method -> method != Boundary.GLOBAL && method != Boundary.SUPPORTS);
-        }
-
-        boolean isSynchronized() {
-            return methods.stream().anyMatch(method -> method != Boundary.GLOBAL);
-        }
-    }
+    private static final List<Integer> CUSTOMERS =
+            List.of(0, 0, 0, 0, 0, 0, 1, Script.CACHED_CUSTOMER, Script.CALLBACK_CUSTOMER);
 
     private final Service service;
     private final SplittableRandom random;
 
     /** The services that neither write nor send in this script. */
     private final Set<Integer> readers = new HashSet<>();
+
+    private final Set<Single> earlier = new HashSet<>();
+    private int edits;
 
     private int actions;
 
@@ -110,8 +87,13 @@ final class ScriptGenerator {
         if (fails) {
             failure = random.nextInt(3, 24);
         }
-        Boundary boundary = random.nextInt(3) == 0 ? Boundary.GLOBAL_AND_TRANSACTIONAL : Boundary.GLOBAL;
-        List<Operation> body = body(new Place(0, List.of(boundary), null), random.nextInt(2, 8));
+        Boundary boundary =
+                switch (random.nextInt(8)) {
+                    case 0 -> Boundary.GLOBAL;
+                    case 1 -> Boundary.GLOBAL_AND_SUPPORTS;
+                    default -> Boundary.GLOBAL_AND_TRANSACTIONAL;
+                };
+        List<Operation> body = body(new Place(service, 0, List.of(boundary), null), random.nextInt(2, 8));
         if (fails && actions < failure) {
             body.add(failure());
         }
@@ -127,14 +109,16 @@ final class ScriptGenerator {
     }
 
     private Operation operation(Place place) {
+        if (place.methods().contains(Boundary.GLOBAL_AND_SUPPORTS)) {
+            return call(place);
+        }
         int choice = place.depth() < MAX_DEPTH ? random.nextInt(10) : 10;
         if (choice < 2) {
-            Boundary boundary = BOUNDARIES.get(random.nextInt(BOUNDARIES.size()));
+            Boundary boundary = pick(BOUNDARIES);
             return new Block(boundary, body(place.in(boundary), random.nextInt(1, 5)));
         }
         if (choice < (place.caller() == null ? 6 : 4) && place.callers().size() < MAX_NESTED_CALLS) {
-            int callee = (place.service() + random.nextInt(1, Script.SERVICES)) % Script.SERVICES;
-            return new Call(callee, body(new Place(callee, List.of(), place), random.nextInt(1, 5)));
+            return random.nextInt(3) == 0 ? editAroundCall(place) : call(place);
         }
         return ++actions == failure ? failure() : action(place);
     }
@@ -143,61 +127,53 @@ final class ScriptGenerator {
         return new Single(random.nextBoolean() ? Action.THROW_CHECKED : Action.THROW_UNCHECKED, 0, 0);
     }
 
+    private Call call(Place place) {
+        int callee = (place.service() + random.nextInt(1, Script.SERVICES)) % Script.SERVICES;
+        return new Call(callee, body(new Place(service, callee, List.of(), place), random.nextInt(1, 5)));
+    }
+
+    private Operation editAroundCall(Place place) {
+        Single change = new Single(Action.DEPOSIT, pick(CUSTOMERS), ++edits);
+        return isPossible(change, place)
+                ? new Edit(change.customer(), change.value(), List.of(call(place)))
+                : call(place);
+    }
+
     private Operation action(Place place) {
-        List<Action> possible =
-                ACTIONS.stream().filter(action -> isPossible(action, place)).toList();
-        Action action = possible.get(random.nextInt(possible.size()));
-        // JPA reports a duplicate key at a flush, whose time is unspecified.
-        boolean reusesItems = (action == Action.INSERT || action == Action.DELETE) && !service.usesJpa();
-        Single single = new Single(action, customer(action, place), reusesItems ? random.nextInt(3) : actions);
-        if (place.isInTransaction() || !needsTransaction(action, place)) {
-            return single;
+        while (true) {
+            Single single = single(pick(ACTIONS));
+            if (isPossible(single, place)) {
+                return remember(single);
+            }
+            Boundary boundary = single.action().writes() ? Boundary.TRANSACTIONAL : Boundary.READ_ONLY;
+            if (isPossible(single, place.in(boundary))) {
+                return new Block(boundary, List.of(remember(single)));
+            }
         }
-        return new Block(action.writes() ? Boundary.TRANSACTIONAL : Boundary.READ_ONLY, List.of(single));
     }
 
-    private boolean isPossible(Action action, Place place) {
-        boolean writes = action.writes() || action == Action.AUDIT;
-        return !((writes || action == Action.SEND) && readers.contains(place.service()))
-                && !(writes && place.methods().contains(Boundary.READ_ONLY))
-                && !(action.usesCache() && isCallbackToOpenSession(place))
-                // The waiting request could not change its entities afterwards.
-                && !((writes || action == Action.SEND) && service.usesJpa() && isCallbackToOpenSession(place))
-                // The JPA store leaves a deleted item in its customer's collection.
-                && !(action == Action.DELETE && service.usesJpa());
+    private Single single(Action action) {
+        int customer = action.usesCache() ? Script.CACHED_CUSTOMER : pick(CUSTOMERS);
+        return switch (action) {
+            case AUDIT -> new Single(action, random.nextBoolean() ? Script.AUDIT_CUSTOMER : customer, ITEMS + actions);
+            case INSERT, DELETE -> new Single(action, customer, random.nextInt(ITEMS));
+            default -> new Single(action, customer, actions);
+        };
     }
 
-    private int customer(Action action, Place place) {
-        if (action == Action.AUDIT) {
-            return Script.AUDIT_CUSTOMER;
-        }
-        if (isCallbackToOpenSession(place)) {
-            return Script.CALLBACK_CUSTOMER;
-        }
-        return action.usesCache() ? Script.CACHED_CUSTOMER : random.nextInt(4) / 3;
+    private Single remember(Single single) {
+        earlier.add(single);
+        return single;
     }
 
-    /** Each request has its own persistence context or MyBatis session, which misses the other request's changes. */
-    private boolean isCallbackToOpenSession(Place place) {
-        return (service.usesJpa() || usesMyBatis())
-                && place.callers().stream()
-                        .anyMatch(caller -> caller.service() == place.service()
-                                && (caller.isSynchronized() || service.access() == Access.JPA_OPEN_IN_VIEW));
+    private boolean isPossible(Single single, Place place) {
+        Action action = single.action();
+        boolean hasEffect = action.writes() || action == Action.AUDIT || action == Action.SEND;
+        return !(hasEffect && readers.contains(place.service()))
+                && Stream.of(Exemption.values()).noneMatch(exemption -> exemption.applies(single, place, earlier));
     }
 
-    /** Whether the action would fail or be lost in a service without the starter, unless it has a local transaction. */
-    private boolean needsTransaction(Action action, Place place) {
-        if (action.writes()) {
-            boolean commitsItself = usesMyBatis() && !place.isSynchronized();
-            return service.usesJpa() || (service.has(Setting.AUTO_COMMIT_OFF) && !commitsItself);
-        }
-        boolean loadsLazily = service.usesJpa() && (action == Action.READ_BALANCE || action == Action.READ_CACHED);
-        boolean isInView = service.access() == Access.JPA_OPEN_IN_VIEW
-                && (place.caller() == null || service.client().usesServlets());
-        return loadsLazily && !isInView;
-    }
-
-    private boolean usesMyBatis() {
-        return service.access() == Access.MYBATIS || service.access() == Access.MYBATIS_PLUS;
+    private <T> T pick(List<T> values) {
+        return values.get(random.nextInt(values.size()));
     }
 }

@@ -11,11 +11,17 @@ import dev.concordat.verification.services.script.Operation.Action;
 import dev.concordat.verification.services.script.Operation.Block;
 import dev.concordat.verification.services.script.Operation.Boundary;
 import dev.concordat.verification.services.script.Operation.Call;
+import dev.concordat.verification.services.script.Operation.Edit;
 import dev.concordat.verification.services.script.Operation.Single;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ScriptSuiteTest {
 
@@ -46,6 +52,30 @@ class ScriptSuiteTest {
         assertThat(Boundary.values())
                 .allMatch(boundary -> boundary == Boundary.NONE || scripts.contains(boundary + "["));
         assertThat(scripts).contains("CALL 0", "CALL 1", "CALL 2");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JPA", "JPA_OPEN_IN_VIEW"})
+    void mostJpaScriptsHaveBothAnnotationsAndSomeChangeAnEntityAroundACall(Access access) {
+        List<Block> methods = ScriptSuite.fixed().stream()
+                .filter(suite -> suite.service().access() == access)
+                .flatMap(suite -> IntStream.range(0, 25).mapToObj(suite::script))
+                .map(Script::method)
+                .toList();
+
+        assertThat(methods)
+                .filteredOn(method -> method.boundary() == Boundary.GLOBAL_AND_TRANSACTIONAL)
+                .hasSizeGreaterThan(methods.size() / 2)
+                .flatMap(Block::body)
+                .hasAtLeastOneElementOfType(Edit.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void manualStatesEachExemption(Exemption exemption) throws IOException {
+        String page = Files.readString(Path.of("../../docs", exemption.page));
+
+        assertThat(page.replaceAll("\\s+", " ")).contains(exemption.line);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.concordat.verification.services.store;
 
 import com.fasterxml.jackson.annotation.JsonManagedReference;
+import jakarta.persistence.CascadeType;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
@@ -21,7 +22,7 @@ public class Customer {
     Wallet wallet;
 
     @JsonManagedReference
-    @OneToMany(mappedBy = "customer")
+    @OneToMany(mappedBy = "customer", cascade = CascadeType.PERSIST)
     List<Item> items = new ArrayList<>();
 
     public int getId() {

@@ -66,6 +66,31 @@ final class JpaStore implements Store {
 
     @Override
     public void delete(String item) {
-        Optional.ofNullable(entities.find(Item.class, item)).ifPresent(entities::remove);
+        Optional.ofNullable(entities.find(Item.class, item)).ifPresent(found -> {
+            found.getCustomer().getItems().remove(found);
+            entities.remove(found);
+        });
+    }
+
+    @Override
+    public void depositInBulk(int customer, int amount) {
+        Wallet wallet = entities.find(Wallet.class, customer);
+        entities.flush();
+        entities.createQuery("update Wallet set balance = balance + ?1 where id = ?2")
+                .setParameter(1, amount)
+                .setParameter(2, customer)
+                .executeUpdate();
+        entities.refresh(wallet);
+    }
+
+    @Override
+    public Loaded load(int id) {
+        Customer customer = customer(id);
+        return (amount, item) -> {
+            Wallet wallet = customer.getWallet();
+            wallet.setBalance(wallet.getBalance() + amount);
+            customer.getItems().add(Item.of(item, customer));
+            return wallet.getBalance();
+        };
     }
 }

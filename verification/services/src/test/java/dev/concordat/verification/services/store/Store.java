@@ -33,6 +33,26 @@ public interface Store {
 
     void delete(String item);
 
+    /** Adds to a balance by an update statement, also with JPA. */
+    default void depositInBulk(int customer, int amount) {
+        setBalance(customer, balance(customer) + amount);
+    }
+
+    /** A customer that a method has loaded, and keeps in a variable. */
+    interface Loaded {
+        /** Adds an amount and an item, and returns the new balance. */
+        int change(int amount, String item);
+    }
+
+    /** With JPA, a change uses only the entity's own methods. The other libraries query again and send statements. */
+    default Loaded load(int customer) {
+        return (amount, item) -> {
+            setBalance(customer, balance(customer) + amount);
+            insert(customer, item);
+            return balance(customer);
+        };
+    }
+
     /** Returns an entity. Only JPA loads it, and has lazy associations. */
     default Customer customer(int id) {
         Customer customer = new Customer();
