@@ -62,9 +62,10 @@ final class Agent {
 
     /** Returns the command prefix that attaches the agent and sets the directory of its control files. */
     List<String> prefix(Path orders) {
+        // The usual -javaagent also adds a module, so that the JVM would ignore its AOT cache.
         return List.of(
                 "env",
-                "JAVA_TOOL_OPTIONS=-D%s=%s -javaagent:%s=script:%s,sys:%s"
+                "JAVA_TOOL_OPTIONS=-D%s=%s -agentlib:instrument=%s=script:%s,sys:%s"
                         .formatted(CrashPointHelper.DIRECTORY, orders, byteman, rules, helpers));
     }
 }
