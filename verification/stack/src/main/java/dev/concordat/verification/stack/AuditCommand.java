@@ -18,7 +18,6 @@ public final class AuditCommand {
 
     private static final long LIMIT_SECONDS = 90;
     private static final List<String> AUDIT = List.of("audit", "--settle=PT1S");
-    private static final List<String> DATABASES = List.of("bank_a", "bank_b", "transfer");
 
     private final Path jar;
     private final String coordinators;
@@ -34,13 +33,16 @@ public final class AuditCommand {
 
     /** Creates the command for all coordinators and databases of a stack. */
     public static AuditCommand of(Stack stack) {
-        Database first = stack.bankDatabase(0);
-        String server = first.url().substring(0, first.url().lastIndexOf('/') + 1);
         return new AuditCommand(
                 stack.repository().resolve("coordinator/target/concordat-coordinator.jar"),
                 stack.coordinators().stream().map(node -> node.url().toString()).collect(Collectors.joining(",")),
-                DATABASES.stream().map(name -> "--database=" + server + name).toList(),
-                first.password());
+                stack.databases().stream().map(AuditCommand::argument).toList(),
+                stack.bankDatabase(0).password());
+    }
+
+    /** On MariaDB, each database has its own user. */
+    private static String argument(Database database) {
+        return "--database=" + database.url() + (Commands.isMariaDb(database) ? "&user=" + database.user() : "");
     }
 
     /**

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -73,7 +74,8 @@ public final class Stack implements AutoCloseable {
         return prepare(plan, PostgresSite.local(plan.ports().postgres()), onMariaDb);
     }
 
-    private static Stack prepare(StackPlan plan, PostgresSite postgres, Set<String> onMariaDb) {
+    /** Like {@link #prepare(StackPlan, Set)}, with PostgreSQL at the given site. */
+    public static Stack prepare(StackPlan plan, PostgresSite postgres, Set<String> onMariaDb) {
         try {
             return new Stack(
                     plan, Files.createTempDirectory("concordat-stack-"), LocalPostgres.start(postgres), onMariaDb);
@@ -111,6 +113,16 @@ public final class Stack implements AutoCloseable {
 
     public LocalPostgres postgres() {
         return postgres;
+    }
+
+    /** Returns the MariaDB server, if a service uses one. */
+    public Optional<LocalMySql> mariaDb() {
+        return Optional.ofNullable(mariaDb);
+    }
+
+    /** Returns the databases of the banks and of the transfer service. */
+    List<Database> databases() {
+        return List.of(bankDatabase(0), bankDatabase(1), transferDatabase);
     }
 
     /** Returns the database of bank-a (0) or bank-b (1). */

@@ -86,8 +86,9 @@ public final class CoordinatorClient {
         return recordResponse(transaction, Operation.ENLIST, node, invoked, response);
     }
 
-    public ObservedResult commit(String client, String node, String transaction, String body) {
-        return decide(client, node, transaction, Operation.COMMIT, body);
+    /** Requests the commit. {@code headers} are further names and values, in turns. */
+    public ObservedResult commit(String client, String node, String transaction, String body, String... headers) {
+        return decide(client, node, transaction, Operation.COMMIT, body, headers);
     }
 
     public ObservedResult abort(String client, String node, String transaction, String body) {
@@ -128,11 +129,13 @@ public final class CoordinatorClient {
         return leader.isString() ? leader.stringValue() : null;
     }
 
-    private ObservedResult decide(String client, String node, String transaction, Operation operation, String body) {
+    private ObservedResult decide(
+            String client, String node, String transaction, Operation operation, String body, String... headers) {
         history.invoke(client, transaction, operation.name(), node);
         long invoked = history.now();
         String verb = operation == Operation.COMMIT ? "/commit" : "/abort";
-        Response response = send(node, "POST", "/v1/transactions/" + transaction + verb, body);
+        Response response =
+                send(node, "POST", "/v1/transactions/" + transaction + verb, body, REQUEST_TIMEOUT, headers);
         return recordResponse(transaction, operation, node, invoked, response);
     }
 
@@ -172,9 +175,9 @@ public final class CoordinatorClient {
         return send(node, method, path, body, REQUEST_TIMEOUT);
     }
 
-    private Response send(String node, String method, String path, String body, Duration timeout) {
+    private Response send(String node, String method, String path, String body, Duration timeout, String... headers) {
         URI base = nodes.getOrDefault(node, URI.create("http://" + node));
-        HttpRequest request = HttpRequest.newBuilder(base.resolve(path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path))
                 .timeout(timeout)
                 .header("Authorization", "Bearer " + token)
                 .header("Content-Type", "application/json")
@@ -182,10 +185,12 @@ public final class CoordinatorClient {
                         method,
                         body.isEmpty()
                                 ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body))
-                .build();
+                                : HttpRequest.BodyPublishers.ofString(body));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
         try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             return new Response(response.statusCode(), json.readTree(response.body()), "");
         } catch (IOException | JacksonException e) {
             return new Response(0, json.createObjectNode(), e.toString());
