@@ -1,7 +1,9 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.chaos.oracle.Sleep;
@@ -113,9 +115,8 @@ final class CoordinatorScenarios {
     }
 
     /** A2: two nodes receive the same commit concurrently. */
-    void concurrentCommits() {
-        String transaction = crashFixture.client().newId();
-        crashFixture.client().work(transaction, crashFixture.nextAccount());
+    void concurrentCommits(PrepareMode mode) {
+        DirectTransaction transaction = scenarioSteps.worked(mode);
         CompletableFuture<RetryingInitiator.Outcome> other =
                 ScenarioSteps.async(() -> crashFixture.client().commit(transaction, scenarioSteps.node(1)));
         RetryingInitiator.Outcome one = crashFixture.client().commit(transaction, scenarioSteps.node(0));
@@ -124,11 +125,10 @@ final class CoordinatorScenarios {
     }
 
     /** A3: a commit and an abort arrive concurrently. */
-    void concurrentCommitAndAbort(int times) {
+    void concurrentCommitAndAbort(PrepareMode mode, int times) {
         List<RetryingInitiator.Outcome> all = new ArrayList<>();
         for (int i = 0; i < times; i++) {
-            String transaction = crashFixture.client().newId();
-            crashFixture.client().work(transaction, crashFixture.nextAccount());
+            DirectTransaction transaction = scenarioSteps.worked(mode);
             CompletableFuture<RetryingInitiator.Outcome> abort =
                     ScenarioSteps.async(() -> crashFixture.client().abort(transaction, scenarioSteps.node(1)));
             RetryingInitiator.Outcome commit = crashFixture.client().commit(transaction, scenarioSteps.node(0));
@@ -149,18 +149,18 @@ final class CoordinatorScenarios {
         for (int i = 0; i < times; i++) {
             JavaProcess leader = crashFixture.leader();
             String other = crashFixture.followersOf(leader).getFirst().name();
-            String transaction = crashFixture.client().newId();
+            DirectTransaction transaction = crashFixture.client().begin(ON_REQUEST);
             crashFixture.trigger(leader).arm(LOOKS_WHETHER_IT_LEADS, Action.HOLD);
             crashFixture.trigger(leader).awaitReached();
             // After this read, the leader has confirmed everything that is committed.
-            crashFixture.coordinators().get("judge", leader.name(), transaction);
+            crashFixture.coordinators().get("judge", leader.name(), transaction.id());
             CrashFixture.signal("STOP", leader);
             await().atMost(ScenarioSteps.LIMIT).until(() -> crashFixture.isLedByAnotherThan(leader));
             crashFixture.client().abort(transaction, other);
             List<CompletableFuture<ObservedResult>> requests = new ArrayList<>();
             for (int k = 0; k < REQUESTERS; k++) {
                 requests.add(ScenarioSteps.async(
-                        () -> crashFixture.coordinators().get("judge", leader.name(), transaction)));
+                        () -> crashFixture.coordinators().get("judge", leader.name(), transaction.id())));
             }
             CrashFixture.signal("CONT", leader);
             Sleep.millis(300);
@@ -180,11 +180,11 @@ final class CoordinatorScenarios {
     /** S14: after one node acknowledges a decision, the next call to any other node sees it. */
     void readsAreRecent(int times) {
         for (int i = 0; i < times; i++) {
-            String transaction = crashFixture.client().newId();
+            DirectTransaction transaction = crashFixture.client().begin(ON_REQUEST);
             crashFixture.client().abort(transaction, scenarioSteps.node(i));
             for (int other = 1; other <= 2; other++) {
                 ObservedResult observedResult =
-                        crashFixture.verifier().reportedOutcome(scenarioSteps.node(i + other), transaction);
+                        crashFixture.verifier().reportedOutcome(scenarioSteps.node(i + other), transaction.id());
                 Violation.unless(
                         observedResult == ObservedResult.ABORTED,
                         "S14: aborted at one node, and then " + observedResult + " at another: " + transaction);

@@ -30,16 +30,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.condition.OS;
 
-/** Runs the sample as processes with crash points, and heals it after a fault. Not thread-safe. */
+/**
+ * Runs the sample as processes with crash points, and heals it after a fault. All services have {@code concordat.single-transaction}
+ * and {@code concordat.strict}. The service bank-a uses MariaDB, and the others use PostgreSQL. Not thread-safe.
+ */
 final class CrashFixture implements AutoCloseable {
 
     /** The same as the startup limit of {@link JavaProcess}. */
     private static final Duration LIMIT = Duration.ofMinutes(4);
+
+    /** Whether the bundled MariaDB runs on this platform. Otherwise bank-a uses PostgreSQL too. */
+    static final boolean HAS_MARIADB = OS.LINUX.isCurrentOs() && "amd64".equals(System.getProperty("os.arch"));
+
+    private static final List<String> RECOMMENDED_SETTINGS =
+            List.of("--concordat.single-transaction=true", "--concordat.strict=true");
 
     private static final int NODES = 3;
     private static final int ACCOUNTS = 100;
@@ -57,6 +68,7 @@ final class CrashFixture implements AutoCloseable {
     private final CoordinatorClient coordinators;
     private final RetryingInitiator retryingInitiator;
     private final RecoveryVerifier verifier;
+    private final OutcomeAudit outcomes;
     private int accounts;
 
     /** Starts all processes, and stops them again if that fails. */
@@ -67,11 +79,12 @@ final class CrashFixture implements AutoCloseable {
         StackPorts ports = StackPorts.free(NODES);
         this.databaseProxy = DatabaseProxy.to(ports.postgres());
         this.plan = plan(setup, ports);
-        this.stack = Stack.prepare(plan, site());
+        this.stack = Stack.prepare(plan, site(), HAS_MARIADB ? Set.of("bank-a") : Set.of());
         this.history = new History(plan.logs().resolve("history.jsonl"));
         this.coordinators = coordinators(history);
-        this.verifier = new RecoveryVerifier(stack, coordinators, history);
-        this.retryingInitiator = clientOf(stack.transfer());
+        this.outcomes = new OutcomeAudit(stack);
+        this.verifier = new RecoveryVerifier(stack, coordinators, history, outcomes);
+        this.retryingInitiator = new RetryingInitiator(coordinators, stack, outcomes);
         try {
             stack.startCoordinators();
             stack.startServices();
@@ -108,14 +121,21 @@ final class CrashFixture implements AutoCloseable {
             }
             extra.put(node, arguments);
         }
-        extra.put("transfer", List.of("--transfer.timeout=PT5S"));
+        extra.put("bank-a", RECOMMENDED_SETTINGS);
+        extra.put("transfer", withRecommendedSettings("--transfer.timeout=PT5S"));
         extra.put(
                 "bank-b",
-                List.of("--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
+                withRecommendedSettings(
+                        "--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
         Path repository =
                 Path.of(System.getProperty("crash.repository", "../..")).toAbsolutePath();
         Path logs = temporary(Path.of("target/crash-logs").toAbsolutePath(), "rig-");
         return new StackPlan(repository, logs, ports, extra, sites);
+    }
+
+    static List<String> withRecommendedSettings(String... arguments) {
+        return Stream.concat(RECOMMENDED_SETTINGS.stream(), Stream.of(arguments))
+                .toList();
     }
 
     private static Path temporary(Path parent, String prefix) {
@@ -145,10 +165,8 @@ final class CrashFixture implements AutoCloseable {
         return retryingInitiator;
     }
 
-    /** Creates a client that calls this instance of the transfer service. */
-    RetryingInitiator clientOf(JavaProcess transfer) {
-        return new RetryingInitiator(
-                coordinators, stack.bankA().url(), stack.bankB().url(), transfer.url(), verifier::expectNoRecord);
+    OutcomeAudit outcomes() {
+        return outcomes;
     }
 
     CoordinatorClient coordinators() {
@@ -218,6 +236,7 @@ final class CrashFixture implements AutoCloseable {
         return switch (victim) {
             case LEADER -> leader;
             case FOLLOWER -> followersOf(leader).getFirst();
+            case BANK_A -> stack.bankA();
             case BANK_B -> stack.bankB();
             case TRANSFER_SERVICE -> stack.transfer();
         };

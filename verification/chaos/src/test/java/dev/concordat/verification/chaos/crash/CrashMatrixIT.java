@@ -1,15 +1,20 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
+import static dev.concordat.protocol.PrepareMode.ON_RETURN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
 import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.support.JavaProcess;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -21,9 +26,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Injects a failure at every crash point, in the ways that {@code crash.ways} lists ({@code all} for all). Afterwards
- * all parties must agree on the outcome, nothing may be in doubt, and money must be conserved. Without that property,
- * the test kills at a subset of the points. {@code crash.points} selects points by a regular expression.
+ * Injects a failure at every crash point of a conversation, and at some with early prepare, in the ways that {@code crash.ways}
+ * lists ({@code all} for all). Afterwards all parties must agree on the outcome, nothing may be left, and money must be
+ * conserved. Without that property, the test kills at a subset of the points. {@code crash.points} selects points by a regular
+ * expression.
  */
 @Tag("long")
 class CrashMatrixIT {
@@ -51,11 +57,20 @@ class CrashMatrixIT {
     private static CrashFixture crashFixture;
 
     static Stream<Arguments> rows() {
-        return WAYS.stream().flatMap(failureMode -> Arrays.stream(CrashPoint.values())
-                .filter(point -> !NAMED.isEmpty() || CrashPoint.IN_EVERY_BUILD.contains(point))
+        return NAMED.isEmpty()
+                ? Stream.concat(
+                        rowsOf(ON_REQUEST, CrashPoint.IN_EVERY_BUILD),
+                        rowsOf(ON_RETURN, Set.of(CrashPoint.P4_PREPARED_AND_NOT_VOTED)))
+                : Stream.concat(
+                        rowsOf(ON_REQUEST, EnumSet.allOf(CrashPoint.class)),
+                        rowsOf(ON_RETURN, CrashPoint.WITH_EARLY_PREPARE));
+    }
+
+    private static Stream<Arguments> rowsOf(PrepareMode mode, Set<CrashPoint> points) {
+        return WAYS.stream().flatMap(failureMode -> points.stream()
                 .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
                 .filter(failureMode::appliesTo)
-                .map(point -> Arguments.of(failureMode, point)));
+                .map(point -> Arguments.of(failureMode, point, mode)));
     }
 
     @BeforeAll
@@ -74,11 +89,14 @@ class CrashMatrixIT {
         crashFixture.heal();
     }
 
-    @ParameterizedTest(name = "{0} {1}")
+    @ParameterizedTest(name = "{0} {1} {2}")
     @MethodSource("rows")
-    void systemRecoversConsistentlyFromFailureAtCrashPoint(FailureMode failureMode, CrashPoint point) {
+    void systemRecoversConsistentlyFromFailureAtCrashPoint(
+            FailureMode failureMode, CrashPoint point, PrepareMode mode) {
+        assumeTrue(point.isAvailable(), "needs MariaDB");
         assumeTrue(
                 failureMode != FailureMode.POWER_CUT || DiskPrerequisites.MISSING.isEmpty(), DiskPrerequisites::text);
+        new ScenarioSteps(crashFixture).awaitService();
         crashFixture.verifier().tolerateErrors(failureMode == FailureMode.THROW);
         JavaProcess leader = crashFixture.leader();
         JavaProcess victim = crashFixture.process(point.victim(), leader);
@@ -87,7 +105,7 @@ class CrashMatrixIT {
         crashFixture.trigger(victim).arm(point.name(), point.isAlone() ? Action.HOLD : failureMode.action());
 
         CompletableFuture<RetryingInitiator.Outcome> outcome = CompletableFuture.supplyAsync(
-                () -> crashFixture.client().run(point.workload(), leader.name(), account),
+                () -> crashFixture.client().run(point, mode, leader.name(), account),
                 task -> Thread.ofVirtual().start(task));
         if (point.workload() == CrashPoint.Workload.SNAPSHOT) {
             outcome.join();

@@ -1,5 +1,6 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.BANK_A;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.BANK_B;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.FOLLOWER;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.LEADER;
@@ -7,8 +8,10 @@ import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.TRANSFER_
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.ABORTED;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.BEGUN;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.CARRIED;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.PREPARED_AND_ABORTED;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.SNAPSHOT;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.TRANSFER;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.VOTING;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -19,9 +22,10 @@ enum CrashPoint {
     C1_BEFORE_BEGIN_IS_APPENDED(LEADER, BEGUN, Locations.GROUP, "AT ENTRY", "$1", "Begin["),
     C2_BEGIN_APPENDED_ON_THE_LEADER_ALONE(LEADER, BEGUN, Locations.LOG, "AT EXIT", Locations.APPENDED, "Begin["),
     C3_BEGIN_APPLIED_BEFORE_THE_REPLY(LEADER, BEGUN, Locations.APPLY, "AT EXIT", "$2", "Begin["),
-    C3_BEFORE_ANY_PREPARE_IS_SENT(LEADER, BEGUN, Locations.ROUND, "AT ENTRY", "$1", ""),
-    C4_SOME_VOTES_RECEIVED(LEADER, BEGUN, Locations.POST, "AT EXIT", "$1", "verb=PREPARE"),
-    C5_ALL_VOTES_BEFORE_THE_DECISION_IS_APPENDED(LEADER, BEGUN, Locations.GROUP, "AT ENTRY", "$1", "DecideCommit["),
+    C3_BEFORE_ANY_PREPARE_IS_SENT(LEADER, VOTING, Locations.ROUND, "AT ENTRY", "$1", ""),
+    C4_SOME_VOTES_RECEIVED(LEADER, VOTING, Locations.POST, "AT EXIT", "$1", "verb=PREPARE"),
+    C5_VOTING_ROUND_ENDED(LEADER, VOTING, Locations.ROUND, "AT EXIT", "$1", ""),
+    C5_ALL_VOTES_BEFORE_THE_DECISION_IS_APPENDED(LEADER, VOTING, Locations.GROUP, "AT ENTRY", "$1", "DecideCommit["),
     C6_DECISION_APPENDED_ON_THE_LEADER_ALONE(
             LEADER, CARRIED, Locations.LOG, "AT EXIT", Locations.APPENDED, "DecideCommit["),
     C7_DECISION_APPLIED_BEFORE_THE_REPLY(LEADER, CARRIED, Locations.APPLY, "AT EXIT", "$2", "DecideCommit["),
@@ -42,17 +46,26 @@ enum CrashPoint {
     F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS(
             FOLLOWER, CARRIED, Locations.FOLLOWER_RESPONSE, "AT EXIT", "$2", "stateMachineLogEntry"),
 
+    P1_CALL_RECEIVED(BANK_B, CARRIED, Locations.RECEIVE, "AT EXIT", "$1", ""),
     P1_BEFORE_THE_WORK(BANK_B, CARRIED, Locations.OPEN, "AT EXIT", "$1", ""),
+    P1_SECOND_CALL_HAS_WRITTEN(BANK_B, CARRIED, Locations.WRITE, "AT EXIT", "$1", "branch=3"),
     P2_WORKED_AND_NOT_PREPARED(BANK_B, CARRIED, Locations.PREPARE, "AT ENTRY", "$1", ""),
     P4_PREPARED_AND_NOT_VOTED(BANK_B, CARRIED, Locations.PREPARE, "AT EXIT", "$1", ""),
-    P4_VOTE_REQUESTED(BANK_B, BEGUN, Locations.VOTE, "AT ENTRY", "$1", ""),
+    P4_VOTE_REQUESTED(BANK_B, VOTING, Locations.VOTE, "AT ENTRY", "$1", ""),
     P5_ORDER_POLLED_AND_NOT_EXECUTED(BANK_B, CARRIED, Locations.EXECUTE, "AT ENTRY", "$1", "action=commit"),
     P5_COMMIT_RECEIVED(BANK_B, CARRIED, Locations.COMMIT, "AT ENTRY", "$1", ""),
     P6_COMMITTED_AND_NOT_ACKNOWLEDGED(BANK_B, CARRIED, Locations.COMMIT, "AT EXIT", "$1", ""),
     P6_ORDER_EXECUTED_AND_NOT_REPORTED(BANK_B, CARRIED, Locations.EXECUTE, "AT EXIT", "$1", "action=commit"),
-    P7_ABORT_RECEIVED(BANK_B, ABORTED, Locations.ROLL_BACK, "AT ENTRY", "$1", ""),
-    P7_ROLLED_BACK_WITHOUT_A_TOMBSTONE(BANK_B, ABORTED, Locations.TOMBSTONE, "AT ENTRY", "$1", ""),
+    P7_ABORT_OF_A_HELD_BRANCH_RECEIVED(BANK_B, ABORTED, Locations.ABORT, "AT ENTRY", "$1", ""),
+    P7_ABORT_RECEIVED(BANK_B, PREPARED_AND_ABORTED, Locations.ROLL_BACK, "AT ENTRY", "$1", ""),
+    P7_ROLLED_BACK_WITHOUT_A_TOMBSTONE(BANK_B, PREPARED_AND_ABORTED, Locations.TOMBSTONE, "AT ENTRY", "$1", ""),
     P7_ABORTED_AND_NOT_ACKNOWLEDGED(BANK_B, ABORTED, Locations.TOMBSTONE, "AT EXIT", "$1", ""),
+
+    P2_XA_WORKED_AND_NOT_PREPARED(BANK_A, CARRIED, Locations.XA_PREPARE, "AT ENTRY", "$1", ""),
+    P4_XA_PREPARED_AND_NOT_VOTED(BANK_A, CARRIED, Locations.XA_PREPARE, "AT EXIT", "$1", ""),
+    P5_XA_COMMIT_RECEIVED(BANK_A, CARRIED, Locations.XA_COMMIT, "AT ENTRY", "$1", ""),
+    P6_XA_COMMITTED_AND_NOT_ACKNOWLEDGED(BANK_A, CARRIED, Locations.XA_COMMIT, "AT EXIT", "$1", ""),
+    P7_XA_ROLLED_BACK_WITHOUT_A_TOMBSTONE(BANK_A, PREPARED_AND_ABORTED, Locations.TOMBSTONE, "AT ENTRY", "$1", ""),
 
     I1_BEGUN(TRANSFER_SERVICE, TRANSFER, Locations.INITIATE, "AT EXIT", "$1", ""),
     I1_SOME_WORK_IS_DONE(TRANSFER_SERVICE, TRANSFER, Locations.POST_ENTRY, "AT EXIT", "$1", ""),
@@ -80,18 +93,23 @@ enum CrashPoint {
     enum Victim {
         LEADER,
         FOLLOWER,
+        BANK_A,
         BANK_B,
         TRANSFER_SERVICE
     }
 
     /** The workload that makes a thread reach the point. */
     enum Workload {
-        /** Writes at both banks and commits with a branch list that contains their votes. */
+        /** Writes at both banks and commits with the branch list. */
         CARRIED,
+        /** Commits with a voting round: {@link #CARRIED} in a conversation, and {@link #BEGUN} with early prepare. */
+        VOTING,
         /** Begins, writes, enlists without votes and commits, which forces a voting round. */
         BEGUN,
         /** Writes at both banks and aborts. */
         ABORTED,
+        /** Aborts after the victim has prepared. A conversation does so because its receipts do not match. */
+        PREPARED_AND_ABORTED,
         /** Calls the transfer service. */
         TRANSFER,
         /** Writes and commits, then requests a snapshot. */
@@ -112,8 +130,28 @@ enum CrashPoint {
             C7_DECISION_APPLIED_BEFORE_THE_REPLY,
             F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS,
             P4_PREPARED_AND_NOT_VOTED,
+            P5_XA_COMMIT_RECEIVED,
             P6_COMMITTED_AND_NOT_ACKNOWLEDGED,
             I1_BEFORE_THE_COMMIT_IS_SENT);
+
+    /**
+     * The points that are also tested with early prepare, where they are on another path: a call prepares, any instance can vote,
+     * and a commit needs no voting round.
+     */
+    static final Set<CrashPoint> WITH_EARLY_PREPARE = EnumSet.of(
+            C4_SOME_VOTES_RECEIVED,
+            C6_DECISION_APPENDED_ON_THE_LEADER_ALONE,
+            C7_DECISION_APPLIED_BEFORE_THE_REPLY,
+            P2_WORKED_AND_NOT_PREPARED,
+            P4_PREPARED_AND_NOT_VOTED,
+            P4_VOTE_REQUESTED,
+            P4_XA_PREPARED_AND_NOT_VOTED,
+            P7_ABORT_RECEIVED);
+
+    /** Whether the point's database runs on this platform. */
+    boolean isAvailable() {
+        return victim != BANK_A || CrashFixture.HAS_MARIADB;
+    }
 
     /** Whether the appended entry must stay on the leader, without reaching any follower. */
     boolean isAlone() {
@@ -122,7 +160,7 @@ enum CrashPoint {
 
     /** Returns whether the transaction must commit, or empty if either outcome is valid. */
     Optional<Boolean> expected(FailureMode failureMode) {
-        if (workload == ABORTED) {
+        if (workload == ABORTED || workload == PREPARED_AND_ABORTED) {
             return Optional.of(false);
         }
         return switch (this) {
@@ -143,8 +181,16 @@ enum CrashPoint {
                     F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS,
                     P5_COMMIT_RECEIVED,
                     P6_COMMITTED_AND_NOT_ACKNOWLEDGED,
+                    P5_XA_COMMIT_RECEIVED,
+                    P6_XA_COMMITTED_AND_NOT_ACKNOWLEDGED,
                     I1_COMMITTED_AND_NOT_REPORTED -> Optional.of(true);
-            case P1_BEFORE_THE_WORK, P2_WORKED_AND_NOT_PREPARED, P4_PREPARED_AND_NOT_VOTED ->
+            case P1_CALL_RECEIVED,
+                    P1_BEFORE_THE_WORK,
+                    P1_SECOND_CALL_HAS_WRITTEN,
+                    P2_WORKED_AND_NOT_PREPARED,
+                    P4_PREPARED_AND_NOT_VOTED,
+                    P2_XA_WORKED_AND_NOT_PREPARED,
+                    P4_XA_PREPARED_AND_NOT_VOTED ->
                 failureMode == FailureMode.PAUSE ? Optional.empty() : Optional.of(false);
             default -> Optional.empty();
         };
@@ -192,6 +238,11 @@ enum CrashPoint {
         static final String COMMIT = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD commit";
         static final String ROLL_BACK = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD rollBack";
         static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD writeTombstone";
+        static final String RECEIVE = PARTICIPANT + "internal.transaction.incoming.IncomingCalls\nMETHOD open";
+        static final String WRITE = "CLASS dev.concordat.sample.bank.Accounts\nMETHOD postEntry";
+        static final String ABORT = PARTICIPANT + "internal.jdbc.database.JdbcResource\nMETHOD rollback";
+        static final String XA_PREPARE = PARTICIPANT + "internal.jdbc.mysql.XaBranch\nMETHOD prepare";
+        static final String XA_COMMIT = PARTICIPANT + "internal.jdbc.mysql.MySqlBranchStore\nMETHOD commit";
         static final String INITIATE = PARTICIPANT + "internal.transaction.initiator.Initiator\nMETHOD begin";
         static final String REQUEST_COMMIT =
                 PARTICIPANT + "internal.coordinator.client.CoordinatorClient\nMETHOD commit";

@@ -1,11 +1,14 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
+import static dev.concordat.protocol.PrepareMode.ON_RETURN;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.verification.chaos.crash.DirectTransaction.Result;
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
-import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.support.JavaProcess;
-import java.net.URI;
+import dev.concordat.verification.support.LocalMySql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -29,27 +32,38 @@ final class DatabaseScenarios {
         this.scenarioSteps = new ScenarioSteps(crashFixture);
     }
 
-    /** D1: the database crashes while a branch is at the given point. */
-    void databaseCrash(CrashPoint at) {
-        whileHeld(at, crashFixture.stack().postgres()::crash);
+    /** D1: a bank's database crashes while its branch is at the given point. */
+    void databaseCrash(CrashPoint at, PrepareMode mode) {
+        whileHeld(at, mode, () -> {
+            if (at.victim() == CrashPoint.Victim.BANK_A) {
+                LocalMySql server = crashFixture.stack().mariaDb().orElseThrow();
+                server.crash();
+                server.restart();
+            } else {
+                crashFixture.stack().postgres().crash();
+                crashFixture.stack().postgres().restart();
+            }
+        });
     }
 
-    /** D1: the database's machine loses power. Requires a separate disk. */
+    /** D1: PostgreSQL's machine loses power. Requires a separate disk. */
     void databasePowerLoss(CrashPoint at) {
-        whileHeld(at, () -> crashFixture.disks().cutPower(crashFixture.stack().postgres()));
+        whileHeld(at, ON_REQUEST, () -> {
+            crashFixture.disks().cutPower(crashFixture.stack().postgres());
+            crashFixture.stack().postgres().restart();
+        });
     }
 
-    private void whileHeld(CrashPoint at, Runnable death) {
+    private void whileHeld(CrashPoint at, PrepareMode mode, Runnable outage) {
         int account = crashFixture.nextAccount();
-        CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.stack().bankB());
+        JavaProcess leader = crashFixture.leader();
+        CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.process(at.victim(), leader));
         crashTrigger.arm(at.name(), Action.HOLD);
-        String leader = crashFixture.leader().name();
         CompletableFuture<RetryingInitiator.Outcome> outcome =
-                ScenarioSteps.async(() -> crashFixture.client().run(CrashPoint.Workload.CARRIED, leader, account));
+                ScenarioSteps.async(() -> crashFixture.client().run(at, mode, leader.name(), account));
         crashTrigger.awaitReached();
 
-        death.run();
-        crashFixture.stack().postgres().restart();
+        outage.run();
         crashTrigger.release();
 
         RetryingInitiator.Outcome ended = outcome.join();
@@ -68,19 +82,20 @@ final class DatabaseScenarios {
 
     /** D5: another application has taken all slots for prepared transactions. */
     void slotsExhausted() {
-        String prepared = crashFixture.client().newId();
-        int account = crashFixture.nextAccount();
-        crashFixture.client().work(prepared, account);
+        CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.stack().bankB());
+        crashTrigger.arm(CrashPoint.P5_COMMIT_RECEIVED.name(), Action.HOLD);
+        String prepared = String.valueOf(scenarioSteps.carried().transaction());
+        crashTrigger.awaitReached();
         List<String> taken = new ArrayList<>();
         try (Connection connection = crashFixture.stack().postgres().admin().connect();
                 Statement statement = connection.createStatement()) {
             try {
                 takeAllSlots(statement, taken);
                 Violation.unless(
-                        !crashFixture.client().work(crashFixture.client().newId(), crashFixture.nextAccount()),
+                        !scenarioSteps.carried().committed(),
                         "D5: a branch says that it is prepared, where no slot is left");
-                RetryingInitiator.Outcome ended = crashFixture.client().commit(prepared, scenarioSteps.node(0));
-                Violation.unless(ended.committed(), "D5: what was prepared before cannot be committed");
+                crashTrigger.release();
+                scenarioSteps.awaitStatus(prepared, "committed");
             } finally {
                 for (String gid : taken) {
                     statement.execute("rollback prepared '" + gid + "'");
@@ -107,87 +122,69 @@ final class DatabaseScenarios {
     }
 
     /**
-     * D6, S6: both branches of a decided transaction are finished manually in the database before they receive the
-     * decision. They are at the same bank, so the total is unaffected.
+     * D6, S6: a branch is finished manually in the database before it receives the commit. It moves money within one bank, so
+     * the total is unaffected.
      */
     void completedManually(boolean committedByHand) {
-        String transaction = preparedAtBankB();
-        JavaProcess bank = crashFixture.stack().bankB();
-        CrashFixture.signal("STOP", bank);
-        ObservedResult decided = scenarioSteps.decided(transaction, """
-                {"await":"decision","branches":[{"branch":"1","participant":"bank-b","vote":"prepared"},
-                {"branch":"2","participant":"bank-b","vote":"prepared"}]}""");
-        finish(committedByHand ? "commit" : "rollback", transaction);
-        CrashFixture.signal("CONT", bank);
-        if (decided != ObservedResult.COMMITTED) {
-            throw new IllegalStateException("the commit was answered " + decided);
+        DirectTransaction work = scenarioSteps.workedAt(crashFixture.stack().bankB());
+        String transaction = work.id();
+        if (!scenarioSteps
+                .commitWithFault(work, () -> finish(committedByHand ? "commit" : "rollback", transaction))
+                .committed()) {
+            throw new IllegalStateException(transaction + " was aborted");
         }
 
         String expected = committedByHand ? "committed" : "hazard";
-        try {
-            await().atMost(ScenarioSteps.LIMIT)
-                    .until(() -> scenarioSteps.states(transaction), List.of(expected, expected)::equals);
-        } catch (org.awaitility.core.ConditionTimeoutException e) {
-            Violation.unless(false, "S6: the branches are " + scenarioSteps.states(transaction) + ", not " + expected);
-        }
+        List<String> states = await().atMost(ScenarioSteps.LIMIT)
+                .until(
+                        () -> scenarioSteps.states(transaction),
+                        found -> found.contains("committed") || found.contains("hazard"));
+        Violation.unless(states.equals(List.of(expected)), "S6: the branch is " + states + ", not " + expected);
         if (!committedByHand) {
-            for (String branch : List.of("1", "2")) {
-                crashFixture
-                        .coordinators()
-                        .resolve(scenarioSteps.node(0), transaction, branch, "aborted", "rolled back by hand");
-            }
+            requireAuditsToReport(transaction);
+            crashFixture
+                    .coordinators()
+                    .resolve(scenarioSteps.node(0), transaction, "1", "aborted", "rolled back by hand");
+            crashFixture.outcomes().recordOutcome(transaction, false);
         }
         Violation.unlessEmpty(crashFixture.verifier().verifyLedgers());
     }
 
-    /**
-     * D6, S7: both branches are committed manually, and the transaction is then aborted. They must not be reported as
-     * aborted.
-     */
+    /** D6, S7: a branch is committed manually, and the transaction is then aborted. The branch must not be reported as aborted. */
     void committedByHandAndAborted() {
-        String transaction = preparedAtBankB();
-        finish("commit", transaction);
-        ObservedResult observedResult = ObservedResult.UNKNOWN;
-        for (int i = 0; observedResult != ObservedResult.ABORTED; i++) {
-            observedResult = crashFixture.coordinators().abort("initiator", scenarioSteps.node(i), transaction, """
-                    {"branches":[{"branch":"1","participant":"bank-b"},{"branch":"2","participant":"bank-b"}]}""");
-        }
+        DirectTransaction work = scenarioSteps.workedAt(crashFixture.stack().bankB());
+        String transaction = work.id();
+        scenarioSteps.commitWithFault(work, () -> {
+            finish("commit", transaction);
+            crashFixture.client().abort(work, scenarioSteps.node(0));
+        });
         await().atMost(ScenarioSteps.LIMIT).until(() -> scenarioSteps
                 .view(transaction)
                 .toString()
                 .contains("this branch is committed at the participant"));
         Violation.unless(
-                scenarioSteps.view(transaction).path("status").asString("").equals("aborting"),
+                scenarioSteps.status(transaction).equals("aborting"),
                 "S7: aborted, and yet committed: " + scenarioSteps.view(transaction));
-        Violation.unless(
-                crashFixture.verifier().audit().toString().contains(transaction),
-                "D6: the audit does not see " + transaction);
+        requireAuditsToReport(transaction);
 
-        // Repair it as an operator would: undo the work manually and resolve the branches.
+        // Repair it as an operator would: undo the work manually and resolve the branch.
         inBankB("update account set balance_cents = balance_cents - (select amount_cents from ledger_entry e"
                 + " where e.account_id = account.id and e.transaction_id = '" + transaction + "') where id in"
                 + " (select account_id from ledger_entry where transaction_id = '" + transaction + "')");
         inBankB("delete from ledger_entry where transaction_id = '" + transaction + "'");
         inBankB("delete from concordat_fence where transaction_id = '" + transaction + "'");
-        for (String branch : List.of("1", "2")) {
-            crashFixture
-                    .coordinators()
-                    .resolve(scenarioSteps.node(0), transaction, branch, "aborted", "undone by hand");
-        }
+        crashFixture.coordinators().resolve(scenarioSteps.node(0), transaction, "1", "aborted", "undone by hand");
         Violation.unlessEmpty(crashFixture.verifier().verifyLedgers());
     }
 
-    private String preparedAtBankB() {
-        String transaction = crashFixture.client().newId();
-        URI bank = crashFixture.stack().bankB().url();
-        boolean worked = crashFixture.client().postEntry(bank, transaction, "1", crashFixture.nextAccount(), "-1.00")
-                        == RetryingInitiator.PostingResult.PREPARED
-                && crashFixture.client().postEntry(bank, transaction, "2", crashFixture.nextAccount(), "1.00")
-                        == RetryingInitiator.PostingResult.PREPARED;
-        if (!worked) {
-            throw new IllegalStateException("the work failed");
-        }
-        return transaction;
+    /** This is also the negative control of {@link OutcomeAudit}. */
+    private void requireAuditsToReport(String transaction) {
+        Violation.unless(
+                crashFixture.verifier().audit().toString().contains(transaction),
+                "D6: the audit command misses " + transaction);
+        Violation.unless(
+                crashFixture.outcomes().violations().toString().contains(transaction),
+                "D6: the audit of the outcomes misses " + transaction);
     }
 
     private void finish(String verb, String transaction) {
@@ -204,89 +201,78 @@ final class DatabaseScenarios {
     }
 
     /** P3: the connection breaks while PREPARE is in flight, and the call is not retried. */
-    void prepareResponseLost(DatabaseProxy.Loss loss) {
-        Undecided work = prepareWhile(loss);
-        boolean done = loss == DatabaseProxy.Loss.REPLY;
+    void prepareResponseLost(DatabaseProxy.Loss loss, PrepareMode mode) {
+        DatabaseProxy.Break broken = breakPrepare(loss);
+        RetryingInitiator.Outcome ended = scenarioSteps.carried(mode);
+        broken.awaitBroken();
         Violation.unless(
-                work.result()
-                        == (done ? RetryingInitiator.PostingResult.PREPARED : RetryingInitiator.PostingResult.REFUSED),
-                "S4: of a branch whose PREPARE was " + (done ? "done" : "lost") + " is told " + work.result());
-        RetryingInitiator.Outcome ended = done
-                ? crashFixture.client().commit(work.transaction(), scenarioSteps.node(0))
-                : crashFixture.client().abort(work.transaction(), scenarioSteps.node(0));
-        Violation.unless(ended.committed() == done, "it was decided otherwise than all had voted");
+                ended.committed() == (loss == DatabaseProxy.Loss.REPLY),
+                "S4: the " + loss + " of a PREPARE was lost, and the result is " + ended);
         Violation.unlessEmpty(crashFixture.verifier().verify(ended));
     }
 
     /**
-     * P3: the PREPARE of a broken connection executes after its branch was reported as lost, or even after its abort.
+     * P3: the PREPARE of a broken connection executes after the abort. A held branch that has voted no receives no order, so
+     * recovery must roll it back. With early prepare, the client's abort names the branch, and its tombstone stops the PREPARE.
      */
-    void latePrepare(boolean afterTheAbort) {
-        Undecided work = prepareWhile(DatabaseProxy.Loss.LATE);
-        Violation.unless(
-                work.result() == RetryingInitiator.PostingResult.REFUSED,
-                "S4: of a branch that nothing is known of is told " + work.result());
-        if (afterTheAbort) {
-            crashFixture.client().abort(work.transaction(), scenarioSteps.node(0));
-            scenarioSteps.awaitAborted(work.transaction());
-            work.broken().release();
-            Violation.unless(
-                    crashFixture.ledgers().prepared().isEmpty(), "S11: prepared after its abort was acknowledged");
-        } else {
-            work.broken().release();
-            if (crashFixture.ledgers().prepared().size() != 2) {
-                throw new IllegalStateException(
-                        "it is not prepared: " + crashFixture.ledgers().prepared());
-            }
-            crashFixture.client().abort(work.transaction(), scenarioSteps.node(0));
-        }
-        Violation.unlessEmpty(crashFixture.verifier().verify(new RetryingInitiator.Outcome(work.transaction(), false)));
-    }
-
-    private record Undecided(String transaction, RetryingInitiator.PostingResult result, DatabaseProxy.Break broken) {}
-
-    /** Writes at both banks while the second bank's database connection breaks. */
-    private Undecided prepareWhile(DatabaseProxy.Loss loss) {
-        int account = crashFixture.nextAccount();
-        String transaction = crashFixture.client().newId();
-        crashFixture.client().postEntry(crashFixture.stack().bankA().url(), transaction, "1", account, "-1.00");
-        DatabaseProxy.Break broken = crashFixture.databaseProxy().breakAt("prepare transaction", loss);
-        RetryingInitiator.PostingResult result =
-                crashFixture.client().postEntry(crashFixture.stack().bankB().url(), transaction, "2", account, "1.00");
+    void prepareAfterTheAbort(PrepareMode mode) {
+        DatabaseProxy.Break broken = breakPrepare(DatabaseProxy.Loss.LATE);
+        RetryingInitiator.Outcome ended = scenarioSteps.carried(mode);
         broken.awaitBroken();
-        return new Undecided(transaction, result, broken);
+        Violation.unless(!ended.committed(), "S4: committed before its PREPARE");
+        scenarioSteps.awaitStatus(String.valueOf(ended.transaction()), "aborted");
+        broken.release();
+        Violation.unless(
+                mode == ON_REQUEST || crashFixture.ledgers().prepared().isEmpty(),
+                "S11: prepared after its abort was acknowledged");
+        Violation.unlessEmpty(crashFixture.verifier().verify(ended));
     }
 
-    /** P9: the work fails unnoticed, so that PREPARE would roll it back silently. */
-    void undetectedWorkFailure() {
-        crashFixture
-                .trigger(crashFixture.stack().bankB())
-                .arm(CrashPoint.P2_WORKED_AND_NOT_PREPARED.name(), Action.SPOIL);
-        String transaction = crashFixture.client().newId();
-        boolean voted = crashFixture.client().work(transaction, crashFixture.nextAccount());
-        crashFixture.trigger(crashFixture.stack().bankB()).awaitReached();
-        Violation.unless(!voted, "S4: a branch whose work has failed says that it is prepared");
+    /** P3: with early prepare, the PREPARE of a broken connection executes between the failure of its call and the abort. */
+    void prepareAfterTheFailedCall() {
+        DirectTransaction transaction = crashFixture.client().begin(ON_RETURN);
+        DatabaseProxy.Break broken = breakPrepare(DatabaseProxy.Loss.LATE);
+        Result result = transaction.post(crashFixture.stack().bankB(), "1", crashFixture.nextAccount(), 100);
+        broken.awaitBroken();
+        Violation.unless(result == Result.REFUSED, "S4: a call whose PREPARE has not arrived is " + result);
+        broken.release();
+        if (crashFixture.ledgers().prepared().isEmpty()) {
+            throw new IllegalStateException(transaction + " is not prepared");
+        }
         Violation.unlessEmpty(
                 crashFixture.verifier().verify(crashFixture.client().abort(transaction, scenarioSteps.node(0))));
     }
 
+    private DatabaseProxy.Break breakPrepare(DatabaseProxy.Loss loss) {
+        return crashFixture.databaseProxy().breakAt("prepare transaction", loss);
+    }
+
+    /** P9: the work fails unnoticed, so that PREPARE would roll it back silently. */
+    void undetectedWorkFailure(PrepareMode mode) {
+        CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.stack().bankB());
+        crashTrigger.arm(CrashPoint.P2_WORKED_AND_NOT_PREPARED.name(), Action.SPOIL);
+        RetryingInitiator.Outcome ended = scenarioSteps.carried(mode);
+        crashTrigger.awaitReached();
+        Violation.unless(!ended.committed(), "S4: a branch whose work has failed says that it is prepared");
+        Violation.unlessEmpty(crashFixture.verifier().verify(ended));
+    }
+
     /** P9: a deferred constraint fails at PREPARE. */
     void aConstraintFailsAtPrepare() {
-        String transaction = crashFixture.client().newId();
         inBankB("""
                 create function refuse() returns trigger language plpgsql as
                 $$ begin raise exception 'refused at the end'; end $$;
                 create constraint trigger refuse after insert on ledger_entry deferrable initially deferred
                 for each row execute function refuse()""");
         try {
+            RetryingInitiator.Outcome ended =
+                    crashFixture.client().commit(scenarioSteps.worked(ON_REQUEST), scenarioSteps.node(0));
             Violation.unless(
-                    !crashFixture.client().work(transaction, crashFixture.nextAccount()),
-                    "S4: a branch whose constraint does not hold says that it is prepared");
+                    !ended.committed(), "S4: a branch whose constraint does not hold says that it is prepared");
+            Violation.unlessEmpty(crashFixture.verifier().verify(ended));
         } finally {
             inBankB("drop function refuse() cascade");
         }
-        Violation.unlessEmpty(
-                crashFixture.verifier().verify(crashFixture.client().abort(transaction, scenarioSteps.node(0))));
     }
 
     private void inBankB(String sql) {

@@ -1,5 +1,6 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.chaos.host.FaultControl;
@@ -29,13 +30,13 @@ final class DiskScenarios {
 
     /** D2: the database cannot flush its WAL and panics. Previously prepared work must still commit. */
     void databaseDiskFailure() {
-        String prepared = crashFixture.client().newId();
-        crashFixture.client().work(prepared, crashFixture.nextAccount());
-        crashFixture.disks().faultsOfDatabase().failFlush(FaultControl.EIO);
-        RetryingInitiator.Outcome ended = crashFixture.client().commit(prepared, scenarioSteps.node(0));
+        RetryingInitiator.Outcome ended = scenarioSteps.commitWithFault(
+                scenarioSteps.worked(ON_REQUEST),
+                () -> crashFixture.disks().faultsOfDatabase().failFlush(FaultControl.EIO));
+        Violation.unless(ended.committed(), "D2: prepared work was aborted");
         await().atMost(ScenarioSteps.LIMIT)
-                .until(() -> !crashFixture.client().work(crashFixture.client().newId(), crashFixture.nextAccount())
-                        && logOfDatabase().contains("PANIC"));
+                .until(() ->
+                        !scenarioSteps.carried().committed() && logOfDatabase().contains("PANIC"));
         crashFixture.stack().postgres().crash();
         crashFixture.disks().heal();
         crashFixture.heal();
@@ -44,20 +45,22 @@ final class DiskScenarios {
 
     /** D3: the database's disk is full. Prepared work must finish, at the latest when space is freed. */
     void databaseDiskFull() {
-        String prepared = crashFixture.client().newId();
-        crashFixture.client().work(prepared, crashFixture.nextAccount());
+        RetryingInitiator.Outcome ended =
+                scenarioSteps.commitWithFault(scenarioSteps.worked(ON_REQUEST), this::fillDatabaseDisk);
+        Violation.unless(ended.committed(), "D3: prepared work was aborted");
+        for (int i = 0; i < 20; i++) {
+            scenarioSteps.carried();
+        }
+        crashFixture.heal();
+        Violation.unlessEmpty(crashFixture.verifier().verify(ended));
+    }
+
+    private void fillDatabaseDisk() {
         crashFixture.disks().ofDatabase().fill();
         SQLException refused = growUntilRefused();
         if (!logOfDatabase().contains("No space left on device")) {
             throw new IllegalStateException("the disk of the database is not full", refused);
         }
-        for (int i = 0; i < 20; i++) {
-            scenarioSteps.carried();
-        }
-        RetryingInitiator.Outcome ended = crashFixture.client().commit(prepared, scenarioSteps.node(0));
-        crashFixture.disks().heal();
-        crashFixture.heal();
-        Violation.unlessEmpty(crashFixture.verifier().verify(ended));
     }
 
     /** Writes until the server reports a full disk, which may make it exit. */

@@ -1,9 +1,12 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
+import static dev.concordat.protocol.PrepareMode.ON_RETURN;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,10 +33,15 @@ class NegativeControlsIT {
      *
      * @param name the display name
      * @param setup the setup that injects the defect
-     * @param scenario the scenario that must detect it
-     * @param property the property that the scenario must report as violated
+     * @param scenarios the scenarios that must each detect it
+     * @param property the property that they must report as violated
      */
-    record Mutant(String name, Setup setup, Consumer<CrashFixture> scenario, String property) {
+    record Mutant(String name, Setup setup, List<Consumer<CrashFixture>> scenarios, String property) {
+
+        Mutant(String name, Setup setup, Consumer<CrashFixture> scenario, String property) {
+            this(name, setup, List.of(scenario), property);
+        }
+
         @Override
         public String toString() {
             return name;
@@ -58,8 +66,10 @@ class NegativeControlsIT {
                         DO $1 = dev.concordat.participant.internal.transaction.branch.FenceKind.TOMBSTONE
                         ENDRULE
                         """),
-                        crashFixture -> new ParticipantScenarios(crashFixture)
-                                .workAfterTheAbort(CrashPoint.P2_WORKED_AND_NOT_PREPARED),
+                        List.of(
+                                crashFixture -> new ParticipantScenarios(crashFixture).voteAfterTheAbort(),
+                                crashFixture -> new ParticipantScenarios(crashFixture)
+                                        .workAfterTheAbort(CrashPoint.P2_WORKED_AND_NOT_PREPARED)),
                         "S11"),
                 new Mutant(
                         "commits are over, and forgotten, when they are decided",
@@ -85,7 +95,9 @@ class NegativeControlsIT {
                         DO RETURN "prepare transaction '" + $1.format() + "'"
                         ENDRULE
                         """),
-                        crashFixture -> new DatabaseScenarios(crashFixture).undetectedWorkFailure(),
+                        List.of(
+                                crashFixture -> new DatabaseScenarios(crashFixture).undetectedWorkFailure(ON_REQUEST),
+                                crashFixture -> new DatabaseScenarios(crashFixture).undetectedWorkFailure(ON_RETURN)),
                         "S4"),
                 new Mutant(
                         "the marker is not looked at",
@@ -134,9 +146,11 @@ class NegativeControlsIT {
     void scenarioDetectsItsMutant(Mutant mutant) {
         needsRootIf(mutant.setup().disks());
         try (CrashFixture crashFixture = new CrashFixture(mutant.setup())) {
-            assertThatThrownBy(() -> mutant.scenario().accept(crashFixture))
-                    .isInstanceOf(Violation.class)
-                    .hasMessageContaining(mutant.property());
+            for (Consumer<CrashFixture> scenario : mutant.scenarios()) {
+                assertThatThrownBy(() -> scenario.accept(crashFixture))
+                        .isInstanceOf(Violation.class)
+                        .hasMessageContaining(mutant.property() + ":");
+            }
         }
     }
 
@@ -160,6 +174,12 @@ class NegativeControlsIT {
     }
 
     private static void longOutage(CrashFixture crashFixture) {
+        // The first calls of a process can take longer than the short lifetime.
+        crashFixture
+                .client()
+                .abort(
+                        new ScenarioSteps(crashFixture).worked(ON_REQUEST),
+                        crashFixture.leader().name());
         new ParticipantScenarios(crashFixture).outageLongerThanRetention(RETENTION);
     }
 

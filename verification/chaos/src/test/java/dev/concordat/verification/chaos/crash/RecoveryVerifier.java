@@ -7,12 +7,12 @@ import dev.concordat.verification.chaos.oracle.Observation;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.AuditCommand;
+import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.support.LocalMySql;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -37,22 +37,23 @@ final class RecoveryVerifier {
     private final CoordinatorClient coordinators;
     private final History history;
     private final AuditCommand audit;
-    private final Set<String> withoutRecord = new ConcurrentSkipListSet<>();
+    private final OutcomeAudit outcomes;
+    private final Leftovers leftovers;
     private ObservedResult errors = ObservedResult.UNEXPECTED;
 
-    RecoveryVerifier(Stack stack, CoordinatorClient coordinators, History history) {
+    RecoveryVerifier(Stack stack, CoordinatorClient coordinators, History history, OutcomeAudit outcomes) {
         this.stack = stack;
         this.coordinators = coordinators;
         this.history = history;
         this.audit = AuditCommand.of(stack);
-    }
-
-    /**
-     * Marks a transaction that was not begun by the transfer service and so has no record there. Callable from any
-     * thread.
-     */
-    void expectNoRecord(String transaction) {
-        withoutRecord.add(transaction);
+        this.outcomes = outcomes;
+        this.leftovers = new Leftovers(
+                Stream.concat(Stream.of(stack.postgres().admin()), stack.mariaDb().map(LocalMySql::admin).stream())
+                        .toList(),
+                List.of(
+                        stack.bankA().url(),
+                        stack.bankB().url(),
+                        stack.transfer().url()));
     }
 
     /** Sets whether an exception was injected. If so, a 500 response is valid and means an unknown outcome. */
@@ -82,7 +83,7 @@ final class RecoveryVerifier {
                     violations.add("%s is %s, but %s says %s".formatted(transaction, expected, node, repeated));
                 }
             }
-            if (withoutRecord.contains(transaction)) {
+            if (outcomes.isDirect(transaction)) {
                 violations.addAll(HistoryCheck.of(
                         history.of(transaction).stream().map(this::tolerated).toList()));
             }
@@ -90,13 +91,17 @@ final class RecoveryVerifier {
         return violations;
     }
 
-    /** Checks that nothing is prepared, unfinished or contradictory, and that the balances add up. */
+    /** Returns the prepared branches, open sessions and admission places that exist now. */
+    List<String> leftovers() {
+        return leftovers.find();
+    }
+
+    /** Checks that nothing is left or unfinished, and that the databases match the outcomes that the clients have received. */
     List<String> verifyLedgers() {
         List<String> violations = new ArrayList<>();
-        violations.addAll(
-                within(DRAIN, () -> describe("left prepared", stack.ledgers().prepared())));
+        violations.addAll(within(DRAIN, leftovers::find));
         violations.addAll(within(DRAIN, () -> describe("not finished", unfinished())));
-        violations.addAll(stack.ledgers().audit().without(withoutRecord).violations());
+        violations.addAll(outcomes.violations());
         if (AUDITS_EACH_TIME) {
             violations.addAll(audit());
         }
@@ -112,7 +117,7 @@ final class RecoveryVerifier {
 
     /** Runs the {@code audit} command and reports its findings, including in-doubt branches. */
     List<String> audit() {
-        AuditCommand.Result result = audit.run(stack.bankDatabase(0).user(), "--json");
+        AuditCommand.Result result = audit.run(stack.bankDatabase(1).user(), "--json");
         return isClean(result)
                 ? List.of()
                 : List.of("audit ended with " + result.code() + ": " + result.out() + result.err());
@@ -176,7 +181,8 @@ final class RecoveryVerifier {
         long deadline = System.nanoTime() + limit.toNanos();
         List<String> violations = check.get();
         while (!violations.isEmpty() && System.nanoTime() < deadline) {
-            Sleep.millis(50);
+            // InnoDB refreshes its list of transactions only after 100 ms without a reader.
+            Sleep.millis(200);
             violations = check.get();
         }
         return violations;

@@ -1,20 +1,24 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
+
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.verification.chaos.crash.DirectTransaction.Result;
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.chaos.oracle.Sleep;
+import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.TransferClient;
 import dev.concordat.verification.stack.TransferReply;
-import java.io.IOException;
-import java.net.URI;
+import dev.concordat.verification.support.JavaProcess;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,23 +35,15 @@ final class RetryingInitiator {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
     private final CoordinatorClient coordinators;
-    private final URI bankA;
-    private final URI bankB;
+    private final Stack stack;
     private final TransferClient transfers;
-    private final Consumer<String> begun;
+    private final OutcomeAudit audit;
 
-    /**
-     * Creates the client.
-     *
-     * @param begun receives the id of every transaction that does not go through the transfer service
-     */
-    RetryingInitiator(
-            CoordinatorClient coordinators, URI bankA, URI bankB, URI transferService, Consumer<String> begun) {
-        this.begun = begun;
+    RetryingInitiator(CoordinatorClient coordinators, Stack stack, OutcomeAudit audit) {
         this.coordinators = coordinators;
-        this.bankA = bankA;
-        this.bankB = bankB;
-        this.transfers = new TransferClient(http, transferService.resolve("/transfers"));
+        this.stack = stack;
+        this.audit = audit;
+        this.transfers = new TransferClient(http, stack.transfer().url().resolve("/transfers"));
     }
 
     /**
@@ -59,77 +55,101 @@ final class RetryingInitiator {
     record Outcome(@Nullable String transaction, boolean committed) {}
 
     /** Runs the workload that reaches a crash point, starting at the given coordinator. */
-    Outcome run(CrashPoint.Workload workload, String node, int account) {
-        return switch (workload) {
-            case CARRIED, SNAPSHOT -> carried(newId(), node, account);
-            case BEGUN -> begun(node, account);
-            case ABORTED -> aborted(node, account);
+    Outcome run(CrashPoint point, PrepareMode mode, String node, int account) {
+        return switch (point.workload()) {
+            case CARRIED, SNAPSHOT -> carried(begin(mode), node, account);
+            case VOTING -> mode == ON_REQUEST ? carried(begin(mode), node, account) : begun(mode, node, account);
+            case BEGUN -> begun(mode, node, account);
+            case ABORTED -> aborted(begin(mode), node, account);
+            case PREPARED_AND_ABORTED ->
+                mode == ON_REQUEST
+                        ? withUnnoticedCall(
+                                point.victim() == CrashPoint.Victim.BANK_A ? stack.bankA() : stack.bankB(),
+                                node,
+                                account)
+                        : aborted(begin(mode), node, account);
             case TRANSFER -> transfer(account);
         };
     }
 
-    /** Writes at both banks and commits with their votes, or aborts if a write fails. */
-    Outcome carried(String transaction, String node, int account) {
+    /** Begins a transaction without the coordinators, as the starter does. */
+    DirectTransaction begin(PrepareMode mode) {
+        return register(newId(), mode);
+    }
+
+    private DirectTransaction register(String id, PrepareMode mode) {
+        DirectTransaction transaction = new DirectTransaction(id, mode, http);
+        audit.register(transaction);
+        return transaction;
+    }
+
+    /** Writes at both banks and commits, or aborts if a write fails. */
+    Outcome carried(DirectTransaction transaction, String node, int account) {
         return work(transaction, account) ? commit(transaction, node) : abort(transaction, node);
     }
 
-    /** Commits with a branch list that contains both banks' votes. */
-    Outcome commit(String transaction, String node) {
-        return decide(transaction, node, true, """
-                {"await":"decision","branches":[{"branch":"1","participant":"bank-a","vote":"prepared"},
-                {"branch":"2","participant":"bank-b","vote":"prepared"}]}""");
+    /** Commits with the branch list. The coordinator requests the votes of held branches. */
+    Outcome commit(DirectTransaction transaction, String node) {
+        return commit(transaction, node, "{\"await\":\"decision\",\"branches\":" + transaction.branches(true) + "}");
     }
 
-    /** Aborts both branches. */
-    Outcome abort(String transaction, String node) {
-        return decide(transaction, node, false, "");
+    Outcome commit(DirectTransaction transaction, String node, String body) {
+        return decide(
+                        transaction,
+                        node,
+                        next -> coordinators.commit(
+                                NAME, next, transaction.id(), body, ReceiptsHeader.NAME, transaction.receipts()))
+                .orElseGet(() -> abort(transaction, node));
     }
 
-    private Outcome begun(String node, int account) {
+    Outcome abort(DirectTransaction transaction, String node) {
+        String body = "{\"branches\":" + transaction.branches(false) + "}";
+        return decide(transaction, node, next -> coordinators.abort(NAME, next, transaction.id(), body))
+                .orElseThrow(() -> new AssertionError("the abort of " + transaction + " was rejected"));
+    }
+
+    private Outcome begun(PrepareMode mode, String node, int account) {
         Rounds rounds = new Rounds(node);
-        String transaction = null;
-        while (transaction == null) {
-            transaction = coordinators.begin(NAME, rounds.next());
+        String id = null;
+        while (id == null) {
+            id = coordinators.begin(NAME, rounds.next());
         }
-        begun.accept(transaction);
+        DirectTransaction transaction = register(id, mode);
         boolean worked = work(transaction, account);
-        for (String branch : List.of("1", "2")) {
-            String body = "{\"branch\":\"%s\",\"participant\":\"%s\"}"
-                    .formatted(branch, branch.equals("1") ? "bank-a" : "bank-b");
-            ObservedResult observedResult = ObservedResult.UNKNOWN;
-            while (isOpen(observedResult)) {
-                observedResult = coordinators.enlist(NAME, rounds.next(), transaction, body);
-            }
-            worked &= observedResult == ObservedResult.ACTIVE;
+        for (String branch : transaction.branches(false)) {
+            worked &= rounds.send(next -> coordinators.enlist(NAME, next, transaction.id(), branch))
+                    == ObservedResult.ACTIVE;
         }
-        return decide(transaction, node, worked, "{\"await\":\"decision\"}");
+        return worked ? commit(transaction, node, "{\"await\":\"decision\"}") : abort(transaction, node);
     }
 
-    private Outcome aborted(String node, int account) {
-        String transaction = newId();
+    private Outcome aborted(DirectTransaction transaction, String node, int account) {
         work(transaction, account);
         return abort(transaction, node);
     }
 
-    private Outcome decide(String transaction, String node, boolean commit, String body) {
-        Rounds rounds = new Rounds(node);
-        while (commit) {
-            ObservedResult observedResult = coordinators.commit(NAME, rounds.next(), transaction, body);
-            if (observedResult == ObservedResult.COMMITTED || observedResult == ObservedResult.ABORTED) {
-                return new Outcome(transaction, observedResult == ObservedResult.COMMITTED);
-            }
-            commit = isOpen(observedResult);
+    /** The bank prepares, but its vote has a receipt that the commit lacks. */
+    private Outcome withUnnoticedCall(JavaProcess bank, String node, int account) {
+        DirectTransaction transaction = begin(ON_REQUEST);
+        if (!work(transaction, account)) {
+            return abort(transaction, node);
         }
-        while (true) {
-            ObservedResult observedResult = coordinators.abort(NAME, rounds.next(), transaction, """
-                    {"branches":[{"branch":"1","participant":"bank-a"},{"branch":"2","participant":"bank-b"}]}""");
-            if (observedResult == ObservedResult.COMMITTED || observedResult == ObservedResult.ABORTED) {
-                return new Outcome(transaction, observedResult == ObservedResult.COMMITTED);
-            }
-            if (!isOpen(observedResult)) {
-                throw new AssertionError("an abort of " + transaction + " was answered: " + observedResult);
-            }
-        }
+        transaction.postUnnoticed(bank, "4", account, 1);
+        return commit(transaction, node);
+    }
+
+    /** Returns the decision, or empty if the request is rejected without one. */
+    private Optional<Outcome> decide(
+            DirectTransaction transaction, String node, Function<String, ObservedResult> request) {
+        ObservedResult result = new Rounds(node).send(request);
+        return result == ObservedResult.COMMITTED || result == ObservedResult.ABORTED
+                ? Optional.of(recordOutcome(transaction.id(), result == ObservedResult.COMMITTED))
+                : Optional.empty();
+    }
+
+    private Outcome recordOutcome(String transaction, boolean committed) {
+        audit.recordOutcome(transaction, committed);
+        return new Outcome(transaction, committed);
     }
 
     /** Whether to retry. That includes a 500, which guarantees as little as a broken connection. */
@@ -139,55 +159,29 @@ final class RetryingInitiator {
                 || observedResult == ObservedResult.UNEXPECTED;
     }
 
-    /** Writes at both banks, and returns whether both branches voted prepared. */
-    boolean work(String transaction, int account) {
-        return postEntry(bankA, transaction, "1", account, "-1.00") == PostingResult.PREPARED
-                && postEntry(bankB, transaction, "2", account, "1.00") == PostingResult.PREPARED;
+    /**
+     * Writes at both banks, and returns whether all calls have succeeded. A conversation credits the account in two calls. With
+     * early prepare, the second would wait for the lock of the first.
+     */
+    boolean work(DirectTransaction transaction, int account) {
+        long later = transaction.mode() == ON_REQUEST ? 60 : 0;
+        return transaction.post(stack.bankA(), "1", account, -100) == Result.ACCEPTED
+                && transaction.post(stack.bankB(), "2", account, 100 - later) == Result.ACCEPTED
+                && (later == 0 || transaction.post(stack.bankB(), "3", account, later) == Result.ACCEPTED);
     }
 
-    /** A bank's response for its branch. */
-    enum PostingResult {
-        /** The branch is prepared. */
-        PREPARED,
-        /** The branch is not prepared. */
-        REFUSED,
-        /** There was no response. */
-        UNKNOWN
-    }
-
-    /** Posts a ledger entry as a branch of the transaction. */
-    PostingResult postEntry(URI bank, String transaction, String branch, int account, String amount) {
-        HttpRequest request = HttpRequest.newBuilder(bank.resolve("/accounts/" + account + "/entries"))
-                .timeout(Duration.ofSeconds(20))
-                .header("Content-Type", "application/json")
-                .header("Concordat-Transaction", "\"%s\";timeout=20000;branch=\"%s\"".formatted(transaction, branch))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"amount\":\"" + amount + "\"}"))
-                .build();
-        try {
-            HttpResponse<Void> response = http.send(request, HttpResponse.BodyHandlers.discarding());
-            boolean prepared = response.statusCode() / 100 == 2
-                    && response.headers()
-                            .firstValue("Concordat-Branches")
-                            .orElse("")
-                            .contains("vote=prepared");
-            return prepared ? PostingResult.PREPARED : PostingResult.REFUSED;
-        } catch (IOException e) {
-            return PostingResult.UNKNOWN;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+    static String transferRequest(int account) {
+        return "{\"from\":\"bank-a/%d\",\"to\":\"bank-b/%d\",\"amount\":\"1.00\"}".formatted(account, account);
     }
 
     /** Calls the transfer service, and repeats the request under its key until the outcome is known. */
     Outcome transfer(int account) {
-        String body = "{\"from\":\"bank-a/%d\",\"to\":\"bank-b/%d\",\"amount\":\"1.00\"}".formatted(account, account);
         String key = newId();
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
-            TransferReply reply = transfers.send(body, key);
+            TransferReply reply = transfers.send(transferRequest(account), key);
             if (reply instanceof TransferReply.Acknowledged acknowledged) {
-                return new Outcome(acknowledged.transaction(), true);
+                return recordOutcome(acknowledged.transaction(), true);
             }
             if (!(reply instanceof TransferReply.Unsettled)) {
                 return new Outcome(null, false);
@@ -210,6 +204,15 @@ final class RetryingInitiator {
             this.at = nodes.indexOf(first);
         }
 
+        /** Sends the request to one node after another until its result is known. */
+        ObservedResult send(Function<String, ObservedResult> request) {
+            ObservedResult result = ObservedResult.UNKNOWN;
+            while (isOpen(result)) {
+                result = request.apply(next());
+            }
+            return result;
+        }
+
         String next() {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("no coordinator has given a final answer for minutes");
@@ -224,14 +227,13 @@ final class RetryingInitiator {
     }
 
     /** Generates a transaction id, as any client can. */
-    String newId() {
+    private String newId() {
         long millis = System.currentTimeMillis();
         StringBuilder text = new StringBuilder();
         for (int shift = 45; shift >= 0; shift -= 5) {
             text.append(ALPHABET.charAt((int) (millis >>> shift) & 31));
         }
         random.ints(16, 0, 32).forEach(index -> text.append(ALPHABET.charAt(index)));
-        begun.accept(text.toString());
         return text.toString();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.stack.Commands;
+import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.Site;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
@@ -53,7 +54,8 @@ class SoleWriterCrashIT {
     private final CrashTrigger trigger = new CrashTrigger(directory.resolve("trigger"));
     private final Stack stack;
     private final JavaProcess node;
-    private final JavaProcess service;
+    private final JavaProcess onePhase;
+    private final JavaProcess twoPhase;
     private final JdbcTemplate jdbc;
 
     SoleWriterCrashIT() throws IOException {
@@ -77,24 +79,30 @@ class SoleWriterCrashIT {
         Database database = stack.bankDatabase(0);
         jdbc = new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
         jdbc.execute("create table marks (mark text)");
+        onePhase = writer("one-phase", true, agent);
+        twoPhase = writer("two-phase", false, agent);
+    }
+
+    private JavaProcess writer(String name, boolean onePhaseCommit, List<String> agent) throws IOException {
+        Database database = stack.bankDatabase(0);
         int port = Ports.free();
-        List<String> arguments = List.of(
+        List<String> arguments = CrashFixture.withRecommendedSettings(
                 "--server.port=" + port,
-                "--spring.application.name=writer",
+                "--spring.application.name=" + name,
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
                 "--concordat.coordinator.urls=" + node.url(),
-                "--concordat.one-phase-commit=true");
-        service = new JavaProcess(
+                "--concordat.one-phase-commit=" + onePhaseCommit);
+        return new JavaProcess(
                 new JavaProcess.Command(
-                        "writer",
+                        name,
                         agent,
-                        LauncherJar.write(directory.resolve("writer.jar"), SoleWriterService.class),
+                        LauncherJar.write(directory.resolve(name + ".jar"), SoleWriterService.class),
                         UnpackedJar.SMALL_JVM_OPTIONS,
                         arguments,
                         URI.create("http://127.0.0.1:" + port)),
-                logs.resolve("writer.log"),
+                stack.logs().resolve(name + ".log"),
                 reaper);
     }
 
@@ -113,14 +121,15 @@ class SoleWriterCrashIT {
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
     void callerAndDatabaseAgreeAfterAFailure(FailureMode mode, SoleWriterPoint point) {
-        recover();
+        JavaProcess service = point.isOnePhase() ? onePhase : twoPhase;
+        recover(service);
         trigger.arm(point.name(), mode.action());
         // A request that meets another one at the coordinator takes a different path, so it may miss the point.
-        Call call = await().atMost(LIMIT).until(() -> call(point), ignored -> trigger.wasReached());
+        Call call = await().atMost(LIMIT).until(() -> call(service), ignored -> trigger.wasReached());
         if (mode == FailureMode.KILL) {
             (point.isInCoordinator() ? node : service).awaitExit(LIMIT);
         }
-        recover();
+        recover(service);
 
         Integer rows = jdbc.queryForObject("select count(*) from marks where mark = ?", Integer.class, call.mark());
         assertThat(rows).isIn(point.isAfterDecision() ? List.of(2) : List.of(0, 2));
@@ -129,9 +138,9 @@ class SoleWriterCrashIT {
 
     private record Call(String mark, String outcome) {}
 
-    private Call call(SoleWriterPoint point) throws InterruptedException {
+    private Call call(JavaProcess service) throws InterruptedException {
         String mark = UUID.randomUUID().toString();
-        HttpRequest request = HttpRequest.newBuilder(service.url().resolve("/" + point.branches() + "?" + mark))
+        HttpRequest request = HttpRequest.newBuilder(service.url().resolve("/write?" + mark))
                 .timeout(LIMIT)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
@@ -148,8 +157,8 @@ class SoleWriterCrashIT {
         }
     }
 
-    /** Restarts what has died, and waits until nothing is prepared or unacknowledged. */
-    private void recover() {
+    /** Restarts what has died, and waits until nothing is open, prepared or unacknowledged. */
+    private void recover(JavaProcess service) {
         trigger.disarm();
         Stream.of(node, service).filter(process -> !process.isAlive()).forEach(JavaProcess::start);
         node.awaitReady();
@@ -160,14 +169,14 @@ class SoleWriterCrashIT {
     private boolean isIdle() throws InterruptedException {
         URI unfinished = node.url().resolve("/v1/transactions?status=committing");
         return send(HttpRequest.newBuilder(unfinished).timeout(LIMIT).build()).contains("\"items\":[]")
-                && jdbc.queryForList("select gid from pg_prepared_xacts").isEmpty();
+                && new Leftovers(List.of(stack.postgres().admin()), List.of())
+                        .find()
+                        .isEmpty();
     }
 
     @AfterAll
     void stop() {
-        if (service.isAlive()) {
-            service.kill();
-        }
+        Stream.of(onePhase, twoPhase).filter(JavaProcess::isAlive).forEach(JavaProcess::kill);
         stack.close();
         reaper.close();
     }

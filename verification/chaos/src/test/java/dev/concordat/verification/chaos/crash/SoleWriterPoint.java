@@ -34,8 +34,8 @@ enum SoleWriterPoint {
         return type.startsWith("coordinator.");
     }
 
-    int branches() {
-        return method.equals("commitOnePhase") ? 1 : 2;
+    boolean isOnePhase() {
+        return method.equals("commitOnePhase");
     }
 
     /** Whether the commit is durable at this point. */

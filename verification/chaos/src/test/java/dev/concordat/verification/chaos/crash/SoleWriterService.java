@@ -13,22 +13,18 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** An initiator that writes only its own database, which no service of the sample does. It runs as a process. */
 @EnableAutoConfiguration
 public class SoleWriterService {
 
     private final JdbcTemplate jdbc;
-    private final TransactionTemplate local;
 
-    SoleWriterService(JdbcTemplate jdbc, TransactionTemplate local) {
+    SoleWriterService(JdbcTemplate jdbc) {
         this.jdbc = jdbc;
-        this.local = local;
     }
 
-    /** Serves {@code /1?mark} and {@code /2?mark}, which write two rows in that many branches and return the outcome. */
+    /** Serves {@code /write?mark}, which writes two rows and returns the outcome. */
     public static void main(String[] arguments) throws IOException {
         ConfigurableApplicationContext context = SpringApplication.run(SoleWriterService.class, arguments);
         SoleWriterService service = context.getBean(SoleWriterService.class);
@@ -36,8 +32,7 @@ public class SoleWriterService {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(Executors.newCachedThreadPool());
         serve(server, "/actuator/health/readiness", mark -> {});
-        serve(server, "/1", service::writeOneBranch);
-        serve(server, "/2", service::writeTwoBranches);
+        serve(server, "/write", service::write);
         server.start();
     }
 
@@ -59,14 +54,8 @@ public class SoleWriterService {
     }
 
     @GlobalTransactional
-    @Transactional
-    public void writeOneBranch(String mark) {
-        jdbc.update("insert into marks values (?), (?)", mark, mark);
-    }
-
-    @GlobalTransactional
-    public void writeTwoBranches(String mark) {
-        local.executeWithoutResult(status -> jdbc.update("insert into marks values (?)", mark));
-        local.executeWithoutResult(status -> jdbc.update("insert into marks values (?)", mark));
+    public void write(String mark) {
+        jdbc.update("insert into marks values (?)", mark);
+        jdbc.update("insert into marks values (?)", mark);
     }
 }

@@ -3,17 +3,22 @@
  * must recover correctly. The points are rules for an agent that only these tests attach, so the shipped code contains
  * none of them.
  *
+ * <p>The services have {@code concordat.single-transaction} and {@code concordat.strict}. A transaction is a conversation that
+ * calls one bank on MariaDB once, and another on PostgreSQL twice. Its initiator is the test, or else the transfer service, which
+ * calls each bank once. Some points and scenarios also run with early prepare ({@code ON_RETURN}).
+ *
  * <p>The Byteman agent fails one process at a named {@code CrashPoint} in one of four ways:
  * {@code kill}, {@code throw}, {@code pause}, or a power cut that discards unflushed data (needs root). Afterwards
- * every node must report the outcome that the client received, nothing may be prepared after 30 s, and the balances
- * must match the outcome. A case also fails if execution never reaches its point.
+ * every node and database must match the outcome that the client received. No prepared branch, open session or admission place
+ * may be left after 30 s. A case also fails if execution never reaches its point.
  *
  * <pre>
  * mvn -Pcrash verify -Dit.test=CrashMatrixIT -Dcrash.ways=throw,pause -Dcrash.points=REGEX
  * </pre>
  *
- * <p>{@code mvn -Plong verify} kills at six points. {@code mvn -Pcrash verify} takes half an hour and runs every point
- * in every way, and the scenarios in {@code FaultMatrixIT}. It also runs {@code NegativeControlsIT}, whose negative
+ * <p>{@code mvn -Plong verify} kills at seven points, and runs the fast scenarios in {@code FaultMatrixIT}.
+ * {@code mvn -Pcrash verify} runs every point in every way, and all scenarios.
+ * It also runs {@code NegativeControlsIT}, whose negative
  * controls must all be detected: faked flushes, no tombstone, forgetting a commit early, no guard before PREPARE,
  * ignoring the fence row, and two kinds of stale read.
  *
