@@ -72,6 +72,7 @@ class HistoryIT {
             List<String> violations = new ArrayList<>();
             transfers.settle(LIMIT).forEach(key -> violations.add("no final answer to the transfer " + key));
             violations.addAll(crashFixture.verifier().verifyLedgers());
+            violations.addAll(crashFixture.verifier().audit());
             violations.addAll(BankCheck.of(
                     before, transfers.transfers(), crashFixture.ledgers().balances()));
             violations.addAll(STUB.branches().contradictions());

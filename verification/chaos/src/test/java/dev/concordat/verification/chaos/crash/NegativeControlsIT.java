@@ -159,6 +159,7 @@ class NegativeControlsIT {
         needsRootIf(true);
         try (CrashFixture crashFixture = new CrashFixture(Setup.DEFAULT.withDisks())) {
             powerCut(crashFixture);
+            Violation.unlessEmpty(crashFixture.verifier().audit());
         }
     }
 
@@ -166,6 +167,7 @@ class NegativeControlsIT {
     void unmodifiedBuildRetainsCommitsWithUndeliveredBranches() {
         try (CrashFixture crashFixture = new CrashFixture(SHORT_RETENTION)) {
             longOutage(crashFixture);
+            Violation.unlessEmpty(crashFixture.verifier().audit());
         }
     }
 

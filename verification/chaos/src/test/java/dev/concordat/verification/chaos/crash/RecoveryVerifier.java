@@ -29,10 +29,6 @@ final class RecoveryVerifier {
     /** The audit command's exit code for warnings. */
     private static final int WARNINGS = 4;
 
-    /** The audit takes two seconds, so a default build runs it only once, after all scenarios. */
-    private static final boolean AUDITS_EACH_TIME =
-            !System.getProperty("crash.ways", "").isEmpty();
-
     private final Stack stack;
     private final CoordinatorClient coordinators;
     private final History history;
@@ -102,9 +98,6 @@ final class RecoveryVerifier {
         violations.addAll(within(DRAIN, leftovers::find));
         violations.addAll(within(DRAIN, () -> describe("not finished", unfinished())));
         violations.addAll(outcomes.violations());
-        if (AUDITS_EACH_TIME) {
-            violations.addAll(audit());
-        }
         return violations;
     }
 
@@ -115,7 +108,7 @@ final class RecoveryVerifier {
         return within(CoordinatorClient.TIMEOUT.plus(PAST_DEADLINE), () -> describe("not ended", inState("active")));
     }
 
-    /** Runs the {@code audit} command and reports its findings, including in-doubt branches. */
+    /** Runs the {@code audit} command and reports its findings, including in-doubt branches. It covers all earlier scenarios. */
     List<String> audit() {
         AuditCommand.Result result = audit.run(stack.bankDatabase(1).user(), "--json");
         return isClean(result)
