@@ -154,7 +154,7 @@ abstract class CallsBackContract {
     @Test
     void entityMayChangeAfterACallBackThatOnlyInserts() throws Exception {
         withLoadedItem(item -> {
-            callBack(() -> add(service.jdbc, "b"));
+            callBack(() -> service.jdbc.update("/* c */ insert into item (name) values (left('b update', 1))"));
             append(item);
         });
 

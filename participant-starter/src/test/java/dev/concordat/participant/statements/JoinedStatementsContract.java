@@ -338,4 +338,17 @@ abstract class JoinedStatementsContract {
     private static Item parent(Item item) {
         return Objects.requireNonNull(item.getParent());
     }
+
+    @Test
+    void commentDoesNotHideASessionChange() {
+        assertThatThrownBy(() -> service.global(() -> service.jdbc.execute("/* c */ SET ROLE NONE")))
+                .isInstanceOf(BranchRefusedException.class);
+    }
+
+    @Test
+    void commandInALiteralIsOnlyData() throws Exception {
+        service.global(() -> service.jdbc.update("insert into item (name) values ('a; set b')"));
+
+        assertThat(service.committed("main")).containsExactly("a; set b");
+    }
 }

@@ -79,4 +79,11 @@ class PostgresStatementsIT {
             super(service);
         }
     }
+
+    @Nested
+    class AdvisoryLocksCases extends AdvisoryLocksContract {
+        AdvisoryLocksCases() {
+            super(service);
+        }
+    }
 }

@@ -146,7 +146,8 @@ final class StatementsService implements AutoCloseable {
         plain("main")
                 .execute(
                         postgres
-                                ? "create function add_item(text) returns int language sql as 'insert into item (name) values ($1) returning 1'"
+                                ? "create function add_item(text) returns int language sql as 'insert into item (name) values ($1) returning 1';"
+                                        + " create function lock_item(int) returns void language sql as 'select pg_advisory_xact_lock($1)'"
                                 : "create function add_item(n text) returns int deterministic begin insert into item (name) values (n); return 1; end");
         mainPool = pool("main");
         context = start(strict);

@@ -93,10 +93,10 @@ class CatalogQueriesIT {
         try (Connection maintenance = database.connect()) {
             lockTheViews(maintenance);
 
-            NotifySources notifySources = new NotifySources(fixture.plain(), System::nanoTime);
+            FunctionEffects functions = new FunctionEffects(fixture.plain(), System::nanoTime);
 
             assertThat(Set.of("totals", "plain", "\"Calling\"", "layered", "dynamic", "counts()", "announces()"))
-                    .filteredOn(name -> notifySources.areMentionedIn("select * from " + name))
+                    .filteredOn(name -> functions.mayNotify("select * from " + name))
                     .containsExactlyInAnyOrder("\"Calling\"", "layered", "dynamic", "announces()");
         }
     }

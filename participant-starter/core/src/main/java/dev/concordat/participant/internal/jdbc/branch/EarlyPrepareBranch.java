@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
+import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -20,12 +21,14 @@ public final class EarlyPrepareBranch extends LocalBranch {
 
     private final Connection connection;
     private final DeferredCallbacks callbacks;
+    private final int initialWorkCount;
 
     private EarlyPrepareBranch(
             BranchScope scope, BranchTransaction transaction, Connection connection, DeferredCallbacks callbacks) {
         super(scope, transaction.key().branch(), transaction);
         this.connection = connection;
         this.callbacks = callbacks;
+        this.initialWorkCount = scope.branches().workCount();
     }
 
     /** Begins the transaction on the connection. If that fails, the branch is refused. */
@@ -50,6 +53,11 @@ public final class EarlyPrepareBranch extends LocalBranch {
         Optional<OnePhaseCommit> onePhase = OnePhaseCommit.of(scope()).filter(state -> state.isLastWork(scope()));
         onePhase.ifPresent(transaction()::allowOnePhase);
         transaction().notifyBeforePrepare(scope());
+        // Otherwise a lock guards no undecided work, and keeping it would block this transaction's own next branch.
+        if (scope().branches().workCount() > initialWorkCount
+                && SagaContext.of(scope()).isEmpty()) {
+            openBranch().keepAdvisoryLocks();
+        }
         boolean query =
                 scope().branches().local().countsQueries() && openBranch().isPreparedAfterOnlyReading(connection);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());

@@ -44,7 +44,7 @@ final class StatementPlan {
         HELD_STATEMENT,
         /** In the branch or held work that the connection has open. */
         CURRENT_BRANCH,
-        /** Not in the open branch, which would miss what has been held since it began. Leave it, and decide again. */
+        /** Not in the open branch, which would miss what is held, or release a lock too early. Leave it, and decide again. */
         LEAVE_BRANCH,
         REFUSED_HELD_ELSEWHERE,
         REFUSED_FOREIGN_BRANCH,
@@ -82,6 +82,8 @@ final class StatementPlan {
         /** The statement seems to leave nothing behind, such as a write or a lock. */
         QUERY,
         CHANGES_SESSION,
+        /** The statement may take an advisory lock, which ends with its transaction. */
+        TAKES_LOCK,
         /** The statement sets the characteristics of the next transaction. */
         PRECEDES_TRANSACTION,
 
@@ -148,7 +150,10 @@ final class StatementPlan {
     }
 
     private Placement inBranch(boolean mayJoin) throws SQLException {
-        if (mayJoin && is(Fact.IN_EARLY_BRANCH) && !is(Fact.FOREIGN_BRANCH) && is(Fact.HELD)) {
+        if (mayJoin
+                && is(Fact.IN_EARLY_BRANCH)
+                && !is(Fact.FOREIGN_BRANCH)
+                && (is(Fact.HELD) || (is(Fact.TAKES_LOCK) && holdsReads()))) {
             return Placement.LEAVE_BRANCH;
         }
         if (isPreliminary()) {
@@ -198,15 +203,15 @@ final class StatementPlan {
     }
 
     /**
-     * A reader holds nothing, unless the server would check a later write against its read, which it does only within one
-     * transaction. Writes that commit immediately are not in that transaction: it would miss them or block them.
+     * A reader holds nothing, unless it takes a lock, or the server would check a later write against its read, which it does
+     * only within one transaction. Writes that commit immediately are not in that transaction: it would miss them or block them.
      */
     private boolean holdsReads() throws SQLException {
         return is(Fact.JOINS_STATEMENTS)
                 && !is(Fact.AUTO_COMMIT_WRITES_ALLOWED)
                 && !is(Fact.RESERVE_POOL)
                 && !is(Fact.READ_ONLY_POOL)
-                && is(Fact.READS_CONFLICT)
+                && (is(Fact.TAKES_LOCK) || is(Fact.READS_CONFLICT))
                 && is(Fact.PRIMARY);
     }
 

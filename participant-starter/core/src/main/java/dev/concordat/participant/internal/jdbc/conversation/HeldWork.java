@@ -19,11 +19,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.StringUtils;
 
 /**
  * One unit of work in a held transaction: a local transaction of the application, or a single statement outside one. Such
@@ -32,11 +30,6 @@ import org.springframework.util.StringUtils;
 public final class HeldWork extends LocalBranch {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldWork.class);
-    private static final Pattern UPDATE = Pattern.compile("\\bupdate\\b", Pattern.CASE_INSENSITIVE);
-
-    /** A false match only delays the release of a savepoint. */
-    private static final Pattern SAVEPOINT =
-            Pattern.compile("\\b(?:savepoint|release|rollback)\\b", Pattern.CASE_INSENSITIVE);
 
     private final HeldTransaction held;
     private final Kind kind;
@@ -132,7 +125,7 @@ public final class HeldWork extends LocalBranch {
         }
         SqlTraits traits = transaction().driver().rules().traits(sql);
         appearsReadOnly &= traits.likelyReadOnly();
-        if (!traits.likelyReadOnly() && scope().rules().refusesStaleEntities() && !isPlainInsert(sql)) {
+        if (!traits.likelyReadOnly() && scope().rules().refusesStaleEntities() && !traits.onlyInserts()) {
             refuseStaleEntities();
             held.conversation().recordWrite(scope());
         }
@@ -141,18 +134,12 @@ public final class HeldWork extends LocalBranch {
             borrowed().discardOnClose();
         }
         rollsBackNext |= traits.rollsBackToSavepoint();
-        usesSavepointNext |= SAVEPOINT.matcher(sql).find();
+        usesSavepointNext |= traits.usesSavepoint();
         if (traits.changesSchema()) {
             seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
         } else {
             requireOriginalSchema();
         }
-    }
-
-    /** A new row neither overwrites a change nor outdates a loaded entity. */
-    private static boolean isPlainInsert(String sql) {
-        return StringUtils.startsWithIgnoreCase(sql, "insert")
-                && !UPDATE.matcher(sql).find();
     }
 
     /** An entity that was loaded before a call back would overwrite that call's changes. */

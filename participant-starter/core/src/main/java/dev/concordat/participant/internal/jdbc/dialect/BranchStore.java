@@ -82,6 +82,11 @@ public interface BranchStore {
         return false;
     }
 
+    /** Whether the SQL mentions a function or view of this database that takes a transaction-level advisory lock. */
+    default boolean mayLock(String sql) {
+        return false;
+    }
+
     /** Waits until the synchronous standbys have all that is visible; false if they did not confirm in time. */
     default boolean awaitReplication(Gid.Owner owner) {
         return true;

@@ -65,6 +65,9 @@ public interface OpenBranch {
     /** Records that the server reported written rows. */
     void markWritten();
 
+    /** Makes the transaction prepare if it may hold an advisory lock, even if it has not written. A held one always does. */
+    default void keepAdvisoryLocks() {}
+
     /** Records that the driver's connection was unwrapped, so statements on it cannot be observed. */
     void onUnwrap();
 

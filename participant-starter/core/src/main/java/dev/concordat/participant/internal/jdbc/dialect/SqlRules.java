@@ -31,4 +31,9 @@ public interface SqlRules {
     default boolean precedesTransaction(String sql) {
         return false;
     }
+
+    /** Whether the SQL may take a lock that read-only mode allows, and that ends with its transaction. */
+    default boolean mayTakeAdvisoryLock(String sql, Supplier<List<BranchStore>> databases) {
+        return false;
+    }
 }

@@ -9,6 +9,9 @@ public interface SqlTraits {
     @Nullable
     String transactionCommand();
 
+    /** Whether it may set, release or roll back to a savepoint. */
+    boolean usesSavepoint();
+
     /** Whether it may roll back to a savepoint. */
     boolean rollsBackToSavepoint();
 
@@ -20,4 +23,7 @@ public interface SqlTraits {
 
     /** Whether it most likely writes nothing and locks no row; a function that it calls still may. */
     boolean likelyReadOnly();
+
+    /** Whether it only adds rows, which neither overwrites a change nor outdates a loaded entity. */
+    boolean onlyInserts();
 }

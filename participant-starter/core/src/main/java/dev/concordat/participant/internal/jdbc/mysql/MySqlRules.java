@@ -10,20 +10,12 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Caches the {@link MySqlTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
 final class MySqlRules implements SqlRules {
 
     private static final int MAX_CACHED = 2_000;
     private static final Duration CACHE_TTL = Duration.ofHours(1);
-
-    /** Statements that run others, each of which may be a transaction of its own. */
-    private static final Pattern PROGRAM = Pattern.compile(
-            "(?is)(?:\\{\\s*|set\\s+statement\\b.*?\\bfor\\s+)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
-
-    /** What read-only mode allows, and later statements of the session depend on. */
-    private static final Pattern LASTING_EFFECT = Pattern.compile("(?i)\\b(?:get_lock|sql_calc_found_rows)\\b|:=");
 
     private final ExpiringCache<String, MySqlTraits> cache =
             new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
@@ -45,9 +37,7 @@ final class MySqlRules implements SqlRules {
         if (traits.mayEndReadOnly()) {
             throw Refusals.autoCommitWrite(transaction, null);
         }
-        if (ScopePolicy.isStrictScope()
-                && SqlScanner.statements(sql, backslashEscapes).stream()
-                        .anyMatch(text -> PROGRAM.matcher(text).lookingAt())) {
+        if (ScopePolicy.isStrictScope() && traits.runsProgram()) {
             throw Guards.refuse(
                     transaction,
                     "concordat.strict=true rejects a stored program outside a local transaction, because it could switch"
@@ -61,9 +51,7 @@ final class MySqlRules implements SqlRules {
     @Override
     public boolean isPlainQuery(String sql, Supplier<List<BranchStore>> databases) {
         MySqlTraits traits = traits(sql);
-        return traits.likelyReadOnly()
-                && !traits.mayEndReadOnly()
-                && !LASTING_EFFECT.matcher(sql).find();
+        return traits.likelyReadOnly() && !traits.mayEndReadOnly() && !traits.hasLastingEffect();
     }
 
     @Override

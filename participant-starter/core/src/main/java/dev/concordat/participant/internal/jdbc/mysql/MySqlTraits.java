@@ -11,16 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties of an SQL text in MySQL or MariaDB.
  *
+ * @param hasLastingEffect whether it does something that read-only mode allows, and that later statements depend on
+ * @param runsProgram whether it runs other statements, each of which may be a transaction of its own
  * @param mayEndReadOnly whether it may switch off read-only mode
  * @param precedesTransaction whether it only sets the characteristics of the next transaction
  * @param targets the tables that its statements write directly, as far as the text shows them
  */
 record MySqlTraits(
         @Nullable String transactionCommand,
+        boolean usesSavepoint,
         boolean rollsBackToSavepoint,
         boolean setsSessionState,
         boolean changesSchema,
         boolean likelyReadOnly,
+        boolean onlyInserts,
+        boolean hasLastingEffect,
+        boolean runsProgram,
         boolean mayEndReadOnly,
         boolean precedesTransaction,
         List<Table> targets)
@@ -35,12 +41,17 @@ record MySqlTraits(
             + "|rollback(?!\\s+(?:work\\s+)?to\\b)|xa\\s+(?!recover)\\w+)\\b");
     private static final Pattern SETS_AUTOCOMMIT =
             pattern("set\\b(?:.*,)?\\s*+(?:(?:@@)?(?:session|local)\\b|@@)?[\\s.`]*+autocommit[\\s`]*+:?=");
+    private static final Pattern SAVEPOINT = pattern("\\b(?:savepoint|rollback)\\b");
     private static final Pattern ROLLBACK_TO_SAVEPOINT = pattern("rollback\\s+(?:work\\s+)?to\\b");
     private static final Pattern SETS_SESSION = pattern("(?:set\\b(?!\\s+(?:transaction|statement)\\b)|use\\b)");
     private static final Pattern USE = pattern("use\\b");
     private static final Pattern SETS_TRANSACTION = pattern("set\\s+transaction\\b");
     private static final Pattern QUERY = pattern("[(\\s]*(?:select|with|values|table|show)\\b");
     private static final Pattern WRITES = pattern("\\b(?:insert|update|delete|share|into|nextval)\\b");
+    private static final Pattern INSERT = pattern("insert\\b(?!.*\\bupdate\\b)");
+    private static final Pattern LASTING_EFFECT = pattern("\\b(?:get_lock|sql_calc_found_rows)\\b|:=");
+    private static final Pattern PROGRAM =
+            pattern("(?:\\{\\s*)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
     private static final Pattern READ_WRITE = pattern("\\bread\\s+write\\b|\\bset\\b[^;]*(?:transaction|tx)_read_only");
 
     /** An update of several tables is left out: it may only read some of them. */
@@ -68,12 +79,16 @@ record MySqlTraits(
                         .findFirst()
                         .or(() -> matches(commands, SETS_AUTOCOMMIT).findAny().map(match -> "SET AUTOCOMMIT"))
                         .orElse(null),
+                statements.stream().anyMatch(SAVEPOINT.asPredicate()),
                 matches(statements, ROLLBACK_TO_SAVEPOINT).findAny().isPresent(),
                 matches(statements, SETS_SESSION).findAny().isPresent(),
                 matches(statements, USE).findAny().isPresent(),
                 statements.stream()
                         .allMatch(statement -> QUERY.matcher(statement).lookingAt()
                                 && !WRITES.matcher(statement).find()),
+                matches(commands, INSERT).count() == commands.size(),
+                statements.stream().anyMatch(LASTING_EFFECT.asPredicate()),
+                matches(commands, PROGRAM).findAny().isPresent(),
                 statements.stream()
                         .anyMatch(statement -> READ_WRITE.matcher(statement).find()),
                 statements.size() == 1

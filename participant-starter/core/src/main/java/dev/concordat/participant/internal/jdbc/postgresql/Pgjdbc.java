@@ -4,11 +4,9 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView.State;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.BaseStatement;
-import org.postgresql.core.Parser;
 
 /**
  * The internals of pgjdbc. Call it only if {@link PostgresDriver#PRESENT}, so that the driver's classes are loaded only if
@@ -57,17 +55,5 @@ final class Pgjdbc {
             return isSameSession(physical, driverConnection);
         }
         return true;
-    }
-
-    /** Splits SQL into statements as the driver does. */
-    static List<String> statements(String sql) {
-        try {
-            return Parser.parseJdbcSql(sql, true, false, true, false, false).stream()
-                    .map(query -> query.nativeSql)
-                    .toList();
-        } catch (SQLException unreadable) {
-            // The server will report the error when the SQL is executed.
-            return List.of(sql);
-        }
     }
 }

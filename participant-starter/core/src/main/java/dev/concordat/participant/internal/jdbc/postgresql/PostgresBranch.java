@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.sql.Connection;
@@ -32,14 +33,17 @@ final class PostgresBranch implements OpenBranch {
 
     private final BranchKey key;
     private final PostgresDriver driver;
-    private final NotifySources notifySources;
+    private final FunctionEffects functions;
     private final LockWaitWatchdog watchdog;
     private final PostgresPrepare prepare;
     private final StatementWait statementWait;
     private final String defaultLockTimeout;
+    private final boolean writable;
     private final Set<String> queries = new HashSet<>();
     private boolean written;
     private boolean mayNotify;
+    private boolean mayLock;
+    private boolean keepsLocks;
     private boolean executed;
     private boolean wasOpen;
     private boolean unwrapped;
@@ -50,12 +54,13 @@ final class PostgresBranch implements OpenBranch {
     private boolean maySetLockTimeout;
     private boolean likelyReadOnly = true;
 
-    PostgresBranch(BranchStart start, NotifySources notifySources, LockWaitWatchdog watchdog, PostgresPrepare prepare) {
+    PostgresBranch(BranchStart start, FunctionEffects functions, LockWaitWatchdog watchdog, PostgresPrepare prepare) {
         this.key = start.key();
         this.driver = (PostgresDriver) start.driver();
-        this.notifySources = notifySources;
+        this.functions = functions;
         this.watchdog = watchdog;
         this.prepare = prepare;
+        this.writable = !start.readOnly() && !start.session().standby();
         this.statementWait = new StatementWait(key, start.session().backend(), start.lockTimeout());
         boolean hasOwnLockTimeout = start.session().hasLockTimeout();
         if (hasOwnLockTimeout) {
@@ -74,6 +79,7 @@ final class PostgresBranch implements OpenBranch {
     /** The query for the session's profile has usually set the mark. */
     @Override
     public void beginHeld(Connection connection, String mark, int ordinal) throws SQLException {
+        keepAdvisoryLocks();
         if (!PostgresConversation.sessionName(key.transaction(), mark).equals(driver.setting("application_name"))) {
             Sql.execute(connection, PostgresConversation.markSql(key.transaction(), mark));
         }
@@ -93,8 +99,9 @@ final class PostgresBranch implements OpenBranch {
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(key.transaction(), traits.transactionCommand());
         }
-        mayNotify |= traits.mentionsNotify() || notifySources.areMentionedIn(sql);
-        if (traits.mentionsLockTimeout()) {
+        mayNotify |= traits.has(Effect.MENTIONS_NOTIFY) || functions.mayNotify(traits.code());
+        mayLock |= traits.has(Effect.LOCKS_TRANSACTION) || functions.mayLock(traits.code());
+        if (traits.has(Effect.MENTIONS_LOCK_TIMEOUT)) {
             maySetLockTimeout = true;
             statementWait.markApplicationTimeout();
         }
@@ -115,6 +122,12 @@ final class PostgresBranch implements OpenBranch {
     @Override
     public void markWritten() {
         written = true;
+    }
+
+    @Override
+    public void keepAdvisoryLocks() {
+        // PREPARE needs the fence row.
+        keepsLocks = writable;
     }
 
     @Override
@@ -167,7 +180,7 @@ final class PostgresBranch implements OpenBranch {
                 && !transactionAtUnwrap.equals(driver.transactionStart())) {
             throw context.onEndedExternally();
         }
-        if (written) {
+        if (written || (mayLock && keepsLocks)) {
             return true;
         }
         if (driver.state() == DriverView.State.IDLE) {

@@ -26,7 +26,7 @@ final class PostgresBranchStore implements BranchStore {
     private final PreparedTransactions prepared;
     private final FenceLocation fence;
     private final PrepareRole roles;
-    private final NotifySources notifySources;
+    private final FunctionEffects functions;
     private final LockInspector locks;
     private final LockWaitWatchdog watchdog;
     private final ReplicationBarrier barrier;
@@ -36,9 +36,9 @@ final class PostgresBranchStore implements BranchStore {
         this.prepared = new PreparedTransactions(phaseTwo);
         this.fence = new FenceLocation(phaseTwo);
         this.roles = new PrepareRole(phaseTwo, System::nanoTime);
-        this.notifySources = new NotifySources(phaseTwo, System::nanoTime);
+        this.functions = new FunctionEffects(phaseTwo, System::nanoTime);
         this.locks = new LockInspector(phaseTwo);
-        this.watchdog = new LockWaitWatchdog(locks, notifySources::refresh);
+        this.watchdog = new LockWaitWatchdog(locks, functions::refresh);
         this.barrier = new ReplicationBarrier(phaseTwo, fence);
     }
 
@@ -51,14 +51,18 @@ final class PostgresBranchStore implements BranchStore {
     }
 
     @Override
+    public boolean mayLock(String sql) {
+        return functions.mayLock(sql);
+    }
+
+    @Override
     public boolean mayNotify(String sql) {
-        return notifySources.areMentionedIn(sql);
+        return functions.mayNotify(sql);
     }
 
     @Override
     public OpenBranch open(BranchStart start) {
-        return new PostgresBranch(
-                start, notifySources, watchdog(), new PostgresPrepare(start, fence, roles(), prepared));
+        return new PostgresBranch(start, functions, watchdog(), new PostgresPrepare(start, fence, roles(), prepared));
     }
 
     @Override

@@ -74,7 +74,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public SnapshotSql snapshots() {
-        return new PostgresSnapshots();
+        return new PostgresSnapshots(rules);
     }
 
     @Override

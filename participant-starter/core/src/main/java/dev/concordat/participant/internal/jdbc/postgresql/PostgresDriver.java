@@ -46,7 +46,7 @@ final class PostgresDriver implements DriverView {
 
     @Override
     public PostgresRules rules() {
-        return rules;
+        return "off".equals(setting("standard_conforming_strings")) ? rules.withBackslashEscapes() : rules;
     }
 
     @Override

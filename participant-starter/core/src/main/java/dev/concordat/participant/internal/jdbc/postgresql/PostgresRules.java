@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
 import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -19,9 +20,26 @@ final class PostgresRules implements SqlRules {
     private final ExpiringCache<String, PostgresTraits> cache =
             new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
 
+    private final boolean backslashEscapes;
+    private final PostgresRules withEscapes;
+
+    PostgresRules() {
+        this(false);
+    }
+
+    private PostgresRules(boolean backslashEscapes) {
+        this.backslashEscapes = backslashEscapes;
+        this.withEscapes = backslashEscapes ? this : new PostgresRules(true);
+    }
+
+    /** Returns the rules for sessions in which {@code standard_conforming_strings} is off. */
+    PostgresRules withBackslashEscapes() {
+        return withEscapes;
+    }
+
     @Override
     public PostgresTraits traits(String sql) {
-        return cache.getOrLoad(sql, () -> PostgresTraits.parse(sql));
+        return cache.getOrLoad(sql, () -> PostgresTraits.parse(sql, backslashEscapes));
     }
 
     /** Marks all these texts as writing, because one of them wrote although it seemed to only read. */
@@ -32,13 +50,14 @@ final class PostgresRules implements SqlRules {
     @Override
     public void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        if (PostgresTraits.mayEndReadOnly(sql) || PostgresTraits.writesLargeObject(sql)) {
+        if (traits.has(Effect.ENDS_READ_ONLY) || traits.has(Effect.WRITES_LARGE_OBJECT)) {
             throw Refusals.autoCommitWrite(transaction, null);
         }
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(transaction, traits.transactionCommand());
         }
-        if (traits.mentionsNotify() || databases.get().stream().anyMatch(database -> database.mayNotify(sql))) {
+        if (traits.has(Effect.MENTIONS_NOTIFY)
+                || databases.get().stream().anyMatch(database -> database.mayNotify(traits.code()))) {
             throw PostgresRefusals.autoCommitNotify(transaction);
         }
     }
@@ -47,15 +66,24 @@ final class PostgresRules implements SqlRules {
     public boolean isPlainQuery(String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
         return traits.likelyReadOnly()
-                && !traits.mentionsNotify()
-                && !PostgresTraits.locksOrConfigures(sql)
-                && !PostgresTraits.mayEndReadOnly(sql)
-                && !PostgresTraits.writesLargeObject(sql)
-                && databases.get().stream().noneMatch(database -> database.mayNotify(sql));
+                && !traits.has(Effect.MENTIONS_NOTIFY)
+                && !traits.has(Effect.LOCKS_OR_CONFIGURES)
+                && !traits.has(Effect.ENDS_READ_ONLY)
+                && !traits.has(Effect.WRITES_LARGE_OBJECT)
+                && !mayTakeAdvisoryLock(sql, databases)
+                && databases.get().stream().noneMatch(database -> database.mayNotify(traits.code()));
     }
 
     @Override
     public boolean mayLeaveReadOnlyTransaction(String sql) {
-        return PostgresTraits.mayLeaveReadOnlyTransaction(sql);
+        PostgresTraits traits = traits(sql);
+        return traits.has(Effect.ENDS_READ_ONLY) || traits.transactionCommand() != null;
+    }
+
+    @Override
+    public boolean mayTakeAdvisoryLock(String sql, Supplier<List<BranchStore>> databases) {
+        PostgresTraits traits = traits(sql);
+        return traits.has(Effect.LOCKS_TRANSACTION)
+                || databases.get().stream().anyMatch(database -> database.mayLock(traits.code()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -18,8 +19,6 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     private static final String HASH = "pg_catalog.left(pg_catalog.encode(pg_catalog.sha256("
             + "pg_catalog.textsend(pg_catalog.pg_current_snapshot()::text)), 'hex'), 16)";
     private static final Pattern HANDLE = Pattern.compile("([0-9A-F-]{1,64})\\.([0-9a-f]{16})");
-    private static final Pattern NOTIFY =
-            Pattern.compile("(?:^|;)\\s*notify\\b|\\bpg_notify\\s*\\(", Pattern.CASE_INSENSITIVE);
 
     private static final String MAY_ONLY_READ = """
             select bool_or(relname not like 'concordat%' and pg_catalog.has_any_column_privilege(oid, 'select'))
@@ -28,6 +27,12 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
 
     /** The server ends the export of a frozen instance this long after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private final PostgresRules rules;
+
+    PostgresSnapshots(PostgresRules rules) {
+        this.rules = rules;
+    }
 
     @Override
     public Snapshot open(Connection connection, Duration timeout) throws SQLException {
@@ -99,9 +104,10 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     /** A read-only transaction may send notifications, and before version 16 write large objects. */
     @Override
     public boolean permits(String sql) {
-        return !PostgresTraits.mayLeaveReadOnlyTransaction(sql)
-                && !PostgresTraits.writesLargeObject(sql)
-                && !NOTIFY.matcher(sql).find();
+        PostgresTraits traits = rules.traits(sql);
+        return !rules.mayLeaveReadOnlyTransaction(sql)
+                && !traits.has(Effect.WRITES_LARGE_OBJECT)
+                && !traits.has(Effect.NOTIFIES);
     }
 
     /** Sends the statements in one round trip, and returns the value of the query among them. */

@@ -1,10 +1,14 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresScanner.Statement;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,116 +16,131 @@ import org.jspecify.annotations.Nullable;
  * is not decided here, but by the server.
  *
  * @param transactionCommand the command in the text that begins or ends a transaction; null if there is none
- * @param mentionsNotify whether NOTIFY or LISTEN occurs at all, even as a column name
- * @param mentionsLockTimeout whether the text may set the application's own lock timeout
- * @param rollsBackToSavepoint whether it may roll back to a savepoint
- * @param setsSessionState whether it may set session state that outlives the transaction
- * @param changesSchema whether it may set the search path
  * @param likelyReadOnly whether it most likely writes nothing and locks no row; a function that it calls still may
+ * @param code the text without comments, and without the literals that are only data
  */
 record PostgresTraits(
         @Nullable String transactionCommand,
-        boolean mentionsNotify,
-        boolean mentionsLockTimeout,
-        boolean rollsBackToSavepoint,
-        boolean setsSessionState,
-        boolean changesSchema,
-        boolean likelyReadOnly)
+        Set<Effect> effects,
+        boolean likelyReadOnly,
+        boolean onlyInserts,
+        String code)
         implements SqlTraits {
 
-    private static final PostgresTraits PLAIN = new PostgresTraits(null, false, false, false, false, false, false);
-    private static final PostgresTraits PLAIN_QUERY = new PostgresTraits(null, false, false, false, false, false, true);
-
-    private static final Pattern QUERY =
-            Pattern.compile("\\s*(?:select|with|values|table)\\b", Pattern.CASE_INSENSITIVE);
+    private static final Pattern QUERY = Pattern.compile("[(\\s]*(?:select|with|values|table)\\b");
     private static final Pattern WRITES =
-            Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b");
+    private static final Pattern INSERT = Pattern.compile("(?s)insert\\b(?!.*\\bupdate\\b)");
+    private static final Pattern COMMAND =
+            Pattern.compile("(commit|abort|end|begin|start\\s+transaction|prepare\\s+transaction"
+                    + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b");
 
-    private static final Pattern CONTROL_KEYWORDS = Pattern.compile(
-            "\\b(?:commit|rollback|abort|end|begin|start|prepare|set|reset|discard)\\b|notify|listen|lock_timeout|set_config",
-            Pattern.CASE_INSENSITIVE);
-    private static final Pattern NOTIFY = Pattern.compile("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b");
-    private static final Pattern COMMAND = Pattern.compile(
-            "(?:\\s|--[^\\n]*(?:\\n|$)|/\\*.*?\\*/)*"
-                    + "(commit|abort|end|begin|start\\s+transaction|prepare\\s+transaction"
-                    + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b",
-            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    /** Statements whose literals are SQL, or name a setting. */
+    private static final Pattern RUNS_LITERALS = Pattern.compile(
+            "^(?:do|create\\s+(?:or\\s+replace\\s+)?(?:function|procedure))\\b|set_config|pg_settings|query_to_xml");
 
-    private static final Pattern ROLLBACK_TO_SAVEPOINT =
-            Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
-    private static final Pattern SETS_SESSION =
-            Pattern.compile("(^|;)\\s*(set\\s+(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)");
+    /** What a text may do. Each is a pattern for its {@link PostgresTraits#code}. */
+    enum Effect {
+        /** NOTIFY or LISTEN occurs at all, even as a column name. */
+        MENTIONS_NOTIFY("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b"),
+        NOTIFIES("(?:^|;)\\s*notify\\b|\\bpg_notify\"?\\s*\\("),
+        MENTIONS_LOCK_TIMEOUT("lock_timeout"),
+        USES_SAVEPOINT("(?:^|;)(?:savepoint|release|rollback)\\b"),
+        ROLLS_BACK_TO_SAVEPOINT("\\brollback\\s+(?:(?:work|transaction)\\s+)?to\\b"),
+        SETS_SESSION(
+                "(?:^|;|\\bbegin\\b)\\s*(?:set\\s++(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)"),
+        SETS_SCHEMA("search_path|\\bset\\s+(?:(?:local|session)\\s+)?schema\\s*'|\\breset\\s+all\\b"),
+        /** Takes an advisory lock or changes a setting, which read-only mode allows. */
+        LOCKS_OR_CONFIGURES("pg_(?:try_)?advisory_|set_config"),
+        /** Takes an advisory lock that ends with the transaction. */
+        LOCKS_TRANSACTION("pg_(?:try_)?advisory_xact_lock"),
+        /** Switches off the read-only mode in which it is meant to run. */
+        ENDS_READ_ONLY("\\bread\\s+write\\b|transaction_read_only"),
+        /** A read-only transaction does not prevent that before PostgreSQL 16. A call in a stored function is not detected. */
+        WRITES_LARGE_OBJECT("\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b\"?\\s*\\(");
 
-    private static final Pattern SETS_SCHEMA =
-            Pattern.compile("search_path|\\bset\\s+(?:(?:local|session)\\s+)?schema\\s+'|\\breset\\s+all\\b");
-    private static final Pattern LASTING_EFFECT =
-            Pattern.compile("pg_(?:try_)?advisory_|set_config", Pattern.CASE_INSENSITIVE);
-    private static final Pattern READ_WRITE =
-            Pattern.compile("\\bread\\s+write\\b|transaction_read_only", Pattern.CASE_INSENSITIVE);
+        private final Pattern pattern;
 
-    private static final Pattern LARGE_OBJECT_WRITE = Pattern.compile(
-            "\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b\"?\\s*\\(",
-            Pattern.CASE_INSENSITIVE);
-
-    /**
-     * Whether the SQL writes a large object, which a read-only transaction does not prevent before PostgreSQL 16. A call
-     * inside a stored function is not detected.
-     */
-    static boolean writesLargeObject(String sql) {
-        return LARGE_OBJECT_WRITE.matcher(sql).find();
-    }
-
-    /** Whether the SQL takes an advisory lock or changes a setting, which read-only mode allows. */
-    static boolean locksOrConfigures(String sql) {
-        return LASTING_EFFECT.matcher(sql).find();
-    }
-
-    /** Whether the SQL may switch off the read-only mode in which it is meant to run. */
-    static boolean mayEndReadOnly(String sql) {
-        return READ_WRITE.matcher(sql).find();
-    }
-
-    /** Whether the SQL may make a read-only transaction writable, or end it and write in the next one. */
-    static boolean mayLeaveReadOnlyTransaction(String sql) {
-        return CONTROL_KEYWORDS.matcher(sql).find() && (mayEndReadOnly(sql) || command(sql) != null);
-    }
-
-    static PostgresTraits parse(String sql) {
-        boolean likelyReadOnly =
-                QUERY.matcher(sql).lookingAt() && !WRITES.matcher(sql).find();
-        if (!CONTROL_KEYWORDS.matcher(sql).find()) {
-            return likelyReadOnly ? PLAIN_QUERY : PLAIN;
+        Effect(String regex) {
+            this.pattern = Pattern.compile(regex);
         }
-        String lower = sql.toLowerCase(Locale.ROOT);
+
+        boolean occursIn(String code) {
+            return pattern.matcher(code).find();
+        }
+    }
+
+    static PostgresTraits parse(String sql, boolean backslashEscapes) {
+        List<Statement> statements = PostgresScanner.statements(sql, backslashEscapes);
+        String code = statements.stream()
+                // SHOW names a setting without changing it.
+                .filter(statement -> !statement.code().startsWith("show"))
+                .flatMap(statement -> executedTexts(statement, backslashEscapes))
+                .collect(Collectors.joining(";"));
         return new PostgresTraits(
-                command(sql),
-                NOTIFY.matcher(lower).find(),
-                lower.contains("lock_timeout"),
-                ROLLBACK_TO_SAVEPOINT.matcher(lower).find(),
-                SETS_SESSION.matcher(lower).find(),
-                SETS_SCHEMA.matcher(lower).find(),
-                likelyReadOnly);
+                statements.stream()
+                        .map(statement -> COMMAND.matcher(statement.code()))
+                        .filter(Matcher::lookingAt)
+                        .map(command -> command.group(1).replaceAll("\\s+", " ").toUpperCase(Locale.ROOT))
+                        .findFirst()
+                        .orElse(null),
+                Stream.of(Effect.values())
+                        .filter(effect -> effect.occursIn(code))
+                        .collect(Collectors.toUnmodifiableSet()),
+                allBeginWith(QUERY, statements) && !WRITES.matcher(code).find(),
+                allBeginWith(INSERT, statements),
+                code);
+    }
+
+    private static Stream<String> executedTexts(Statement statement, boolean backslashEscapes) {
+        if (!RUNS_LITERALS.matcher(statement.code()).find()) {
+            return Stream.of(statement.code());
+        }
+        // A body can run its own literals with EXECUTE. They stay quoted, so that a first word such as "set" is no
+        // command.
+        Stream<String> bodies = statement.literals().stream()
+                .flatMap(body -> Stream.of(body, withoutComments(body, backslashEscapes)))
+                .map(body -> "'" + body + "'");
+        return Stream.concat(Stream.of(statement.code()), bodies);
+    }
+
+    private static String withoutComments(String body, boolean backslashEscapes) {
+        return PostgresScanner.statements(body, backslashEscapes).stream()
+                .map(Statement::code)
+                .collect(Collectors.joining(";"));
+    }
+
+    private static boolean allBeginWith(Pattern pattern, List<Statement> statements) {
+        return statements.stream()
+                .allMatch(statement -> pattern.matcher(statement.code()).lookingAt());
+    }
+
+    boolean has(Effect effect) {
+        return effects.contains(effect);
+    }
+
+    @Override
+    public boolean usesSavepoint() {
+        return has(Effect.USES_SAVEPOINT);
+    }
+
+    @Override
+    public boolean rollsBackToSavepoint() {
+        return has(Effect.ROLLS_BACK_TO_SAVEPOINT);
+    }
+
+    @Override
+    public boolean setsSessionState() {
+        return has(Effect.SETS_SESSION);
+    }
+
+    @Override
+    public boolean changesSchema() {
+        return has(Effect.SETS_SCHEMA);
     }
 
     /** Returns a copy for a text that has turned out to write. */
     PostgresTraits asWrite() {
-        return new PostgresTraits(
-                transactionCommand,
-                mentionsNotify,
-                mentionsLockTimeout,
-                rollsBackToSavepoint,
-                setsSessionState,
-                changesSchema,
-                false);
-    }
-
-    private static @Nullable String command(String sql) {
-        for (String statement : PostgresDriver.PRESENT ? Pgjdbc.statements(sql) : List.of(sql)) {
-            Matcher command = COMMAND.matcher(statement);
-            if (command.lookingAt()) {
-                return command.group(1).toUpperCase(Locale.ROOT);
-            }
-        }
-        return null;
+        return new PostgresTraits(transactionCommand, effects, false, onlyInserts, code);
     }
 }

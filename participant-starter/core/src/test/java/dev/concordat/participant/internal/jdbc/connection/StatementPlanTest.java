@@ -50,6 +50,9 @@ class StatementPlanTest {
             single | EXECUTE DIRECT   | IN_HELD_WORK HELD                                            | CURRENT_BRANCH
             single | EXECUTE          | IN_EARLY_BRANCH                                              | CURRENT_BRANCH
             single | CREATE EXECUTE   | IN_EARLY_BRANCH HELD                                         | LEAVE_BRANCH
+            single | EXECUTE          | DECLARED_TRANSACTION DECLARED_READ_ONLY TAKES_LOCK PRIMARY   | HELD_TRANSACTION
+            single | EXECUTE          | IN_EARLY_BRANCH TAKES_LOCK PRIMARY                           | LEAVE_BRANCH
+            single | EXECUTE          | IN_EARLY_BRANCH TAKES_LOCK                                   | CURRENT_BRANCH
             single | EXECUTE          | IN_EARLY_BRANCH HELD FOREIGN_BRANCH                          | REFUSED_FOREIGN_BRANCH
             single | CREATE EXECUTE   | CALLED_BACK_ELSEWHERE HELD_ELSEWHERE                         | REFUSED_HELD_ELSEWHERE
             single | EXECUTE          | CALLED_BACK_ELSEWHERE HELD_ELSEWHERE INDEPENDENT_WORK        | INDEPENDENT_TRANSACTION

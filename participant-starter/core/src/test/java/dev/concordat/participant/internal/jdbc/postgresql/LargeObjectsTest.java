@@ -19,6 +19,7 @@ class LargeObjectsTest {
             select halo_create(1), lo_import from t     | false
             """)
     void recognizesOnlyCallsThatWrite(String sql, boolean writes) {
-        assertThat(PostgresTraits.writesLargeObject(sql)).isEqualTo(writes);
+        assertThat(PostgresTraits.parse(sql, false).has(PostgresTraits.Effect.WRITES_LARGE_OBJECT))
+                .isEqualTo(writes);
     }
 }

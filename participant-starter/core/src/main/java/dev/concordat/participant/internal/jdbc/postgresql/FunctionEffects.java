@@ -20,12 +20,13 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
- * Finds the database's functions and views that may send a notification, directly or through the objects that they use.
- * The check is textual, so SQL that a function builds at run time is not detected. Thread-safe.
+ * Finds the database's functions and views that may send a notification or take a transaction-level advisory lock,
+ * directly or through the objects that they use. Neither shows as a write. The check is textual, so
+ * SQL that a function builds at run time is not detected. Thread-safe.
  */
-final class NotifySources {
+final class FunctionEffects {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NotifySources.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FunctionEffects.class);
     private static final String BEFORE = "(?<![\\p{L}\\p{N}_])(?:";
     private static final String AFTER = ")(?![\\p{L}\\p{N}_])";
 
@@ -80,23 +81,35 @@ final class NotifySources {
         boolean notifies() {
             return (view ? IN_VIEW : IN_FUNCTION).matcher(text).find();
         }
+
+        boolean locks() {
+            return PostgresTraits.Effect.LOCKS_TRANSACTION.occursIn(text);
+        }
     }
 
-    private record CachedNames(@Nullable Pattern names, long loadedAt) {}
+    private record CachedNames(
+            @Nullable Pattern notifying, @Nullable Pattern locking, long loadedAt) {}
 
     /** {@code nanoClock} is a monotonic clock, used to reload the catalog periodically. */
-    NotifySources(DataSource phaseTwo, LongSupplier nanoClock) {
+    FunctionEffects(DataSource phaseTwo, LongSupplier nanoClock) {
         this(phaseTwo, nanoClock, task -> DaemonThreads.start("concordat-notifiers", task));
     }
 
-    NotifySources(DataSource phaseTwo, LongSupplier nanoClock, Executor background) {
+    FunctionEffects(DataSource phaseTwo, LongSupplier nanoClock, Executor background) {
         this.background = background;
         this.nanoClock = nanoClock;
         this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
-    boolean areMentionedIn(String sql) {
-        Pattern names = names().names();
+    boolean mayNotify(String sql) {
+        return mentions(sql, names().notifying());
+    }
+
+    boolean mayLock(String sql) {
+        return mentions(sql, names().locking());
+    }
+
+    private static boolean mentions(String sql, @Nullable Pattern names) {
         return names != null && names.matcher(sql).find();
     }
 
@@ -124,9 +137,9 @@ final class NotifySources {
             cache.set(read());
         } catch (RuntimeException e) {
             LOG.warn(
-                    "Could not list the functions and views that notify, keeping the last list, problem={}",
+                    "Could not list the functions and views that notify or lock, keeping the last list, problem={}",
                     e.toString());
-            cache.set(new CachedNames(stale.names(), nanoClock.getAsLong()));
+            cache.set(new CachedNames(stale.notifying(), stale.locking(), nanoClock.getAsLong()));
         } finally {
             refreshing.set(false);
         }
@@ -137,7 +150,10 @@ final class NotifySources {
                 DEFINITIONS,
                 (row, number) -> new Definition(
                         row.getString("name"), String.valueOf(row.getString("text")), row.getBoolean("view")));
-        return new CachedNames(pattern(closure(definitions)), nanoClock.getAsLong());
+        return new CachedNames(
+                pattern(closure(Definition::notifies, definitions)),
+                pattern(closure(Definition::locks, definitions)),
+                nanoClock.getAsLong());
     }
 
     private static @Nullable Pattern pattern(Set<String> names) {
@@ -148,10 +164,10 @@ final class NotifySources {
                         Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     }
 
-    /** Returns the objects whose text notifies and, transitively, the objects that mention them. */
-    static Set<String> closure(List<Definition> definitions) {
+    /** Returns the objects whose text has the effect and, transitively, the objects that mention them. */
+    static Set<String> closure(Predicate<Definition> effect, List<Definition> definitions) {
         Set<String> names = new HashSet<>();
-        Predicate<Definition> matches = Definition::notifies;
+        Predicate<Definition> matches = effect;
         while (true) {
             Set<String> next = definitions.stream()
                     .filter(definition -> !names.contains(definition.name()))

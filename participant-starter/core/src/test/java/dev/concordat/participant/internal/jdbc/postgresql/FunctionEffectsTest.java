@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.jdbc.postgresql.NotifySources.Definition;
+import dev.concordat.participant.internal.jdbc.postgresql.FunctionEffects.Definition;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests detecting from their source text which functions and views may notify. */
-class NotifySourcesTest {
+class FunctionEffectsTest {
 
     private static Definition function(String name, String text) {
         return new Definition(name, text, false);
@@ -25,11 +25,13 @@ class NotifySourcesTest {
 
     @Test
     void callerOfANotifierIsANotifier() {
-        assertThat(NotifySources.closure(List.of(
-                        function("tells", "perform pg_notify('x', '')"),
-                        function("passes_on", "select tells()"),
-                        view("seen", "select passes_on()"),
-                        function("other", "select 1"))))
+        assertThat(FunctionEffects.closure(
+                        FunctionEffects.Definition::notifies,
+                        List.of(
+                                function("tells", "perform pg_notify('x', '')"),
+                                function("passes_on", "select tells()"),
+                                view("seen", "select passes_on()"),
+                                function("other", "select 1"))))
                 .containsExactlyInAnyOrder("tells", "passes_on", "seen");
     }
 
@@ -47,7 +49,8 @@ class NotifySourcesTest {
                 "execute 'notify'||' x'",
             })
     void aFunctionThatCanNotifyIsFound(String text) {
-        assertThat(NotifySources.closure(List.of(function("f", text)))).containsExactly("f");
+        assertThat(FunctionEffects.closure(FunctionEffects.Definition::notifies, List.of(function("f", text))))
+                .containsExactly("f");
     }
 
     @ParameterizedTest
@@ -60,29 +63,37 @@ class NotifySourcesTest {
                 "insert into notifyées values (1)",
             })
     void wordThatOnlyContainsNotifyDoesNotMatch(String text) {
-        assertThat(NotifySources.closure(List.of(function("f", text)))).isEmpty();
+        assertThat(FunctionEffects.closure(FunctionEffects.Definition::notifies, List.of(function("f", text))))
+                .isEmpty();
     }
 
     @Test
     void notifyInAViewIsNotACommand() {
-        assertThat(NotifySources.closure(List.of(
-                        view("settings", "select notify, mail from preferences"),
-                        view("calling", "select pg_notify('x'::text, ''::text) as told"))))
+        assertThat(FunctionEffects.closure(
+                        FunctionEffects.Definition::notifies,
+                        List.of(
+                                view("settings", "select notify, mail from preferences"),
+                                view("calling", "select pg_notify('x'::text, ''::text) as told"))))
                 .containsExactly("calling");
     }
 
     @Test
     void notifierNameInsideALongerWordDoesNotMatch() {
-        assertThat(NotifySources.closure(List.of(
-                        function("tell", "perform pg_notify('x', '')"), function("f", "select retell(), teller()"))))
+        assertThat(FunctionEffects.closure(
+                        FunctionEffects.Definition::notifies,
+                        List.of(
+                                function("tell", "perform pg_notify('x', '')"),
+                                function("f", "select retell(), teller()"))))
                 .containsExactly("tell");
     }
 
     @Test
     void mutuallyRecursiveFunctionsAreScannedOnce() {
-        assertThat(NotifySources.closure(List.of(
-                        function("ping", "perform pg_notify('x', ''); perform pong()"),
-                        function("pong", "perform ping()"))))
+        assertThat(FunctionEffects.closure(
+                        FunctionEffects.Definition::notifies,
+                        List.of(
+                                function("ping", "perform pg_notify('x', ''); perform pong()"),
+                                function("pong", "perform ping()"))))
                 .containsExactlyInAnyOrder("ping", "pong");
     }
 
@@ -90,20 +101,20 @@ class NotifySourcesTest {
     void notifiersAreCachedAndReloadedAfterAWhile() {
         AtomicLong now = new AtomicLong();
         ScriptedDatabase server = new ScriptedDatabase("app");
-        NotifySources notifySources = new NotifySources(server, now::get, Runnable::run);
-        notifySources.refresh();
+        FunctionEffects functions = new FunctionEffects(server, now::get, Runnable::run);
+        functions.refresh();
         assertThat(server.sent()).as("nobody has asked yet").isEmpty();
-        assertThat(notifySources.areMentionedIn("select Tells()")).isFalse();
+        assertThat(functions.mayNotify("select Tells()")).isFalse();
         server.returnRows("pg_proc", "name,text,view", new Object[] {"tells", "perform pg_notify('x', '')", false});
 
         now.addAndGet(Duration.ofMinutes(1).toNanos());
-        notifySources.refresh();
-        assertThat(notifySources.areMentionedIn("select Tells()")).isFalse();
+        functions.refresh();
+        assertThat(functions.mayNotify("select Tells()")).isFalse();
         now.incrementAndGet();
-        notifySources.refresh();
+        functions.refresh();
 
-        assertThat(notifySources.areMentionedIn("select Tells()")).isTrue();
-        assertThat(notifySources.areMentionedIn("select retells()")).isFalse();
+        assertThat(functions.mayNotify("select Tells()")).isTrue();
+        assertThat(functions.mayNotify("select retells()")).isFalse();
         assertThat(server.sent()).hasSize(2);
     }
 
@@ -113,20 +124,20 @@ class NotifySourcesTest {
         List<Runnable> tasks = new ArrayList<>();
         ScriptedDatabase server = new ScriptedDatabase("app")
                 .returnRows("pg_proc", "name,text,view", new Object[] {"tells", "perform pg_notify('x', '')", false});
-        NotifySources notifySources = new NotifySources(server, now::get, tasks::add);
-        assertThat(notifySources.areMentionedIn("select tells()")).isTrue();
+        FunctionEffects functions = new FunctionEffects(server, now::get, tasks::add);
+        assertThat(functions.mayNotify("select tells()")).isTrue();
         server.failOn("pg_proc", "08006");
         now.addAndGet(Duration.ofMinutes(2).toNanos());
 
-        notifySources.refresh();
-        notifySources.refresh();
+        functions.refresh();
+        functions.refresh();
 
         assertThat(server.sent()).hasSize(1);
         assertThat(tasks).hasSize(1);
         tasks.get(0).run();
-        assertThat(notifySources.areMentionedIn("select tells()")).isTrue();
+        assertThat(functions.mayNotify("select tells()")).isTrue();
         now.addAndGet(Duration.ofMinutes(2).toNanos());
-        notifySources.refresh();
+        functions.refresh();
         assertThat(tasks).hasSize(2);
     }
 }
