@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class BranchLifecycle {
 
     private final Set<BranchId> localBranches = new LinkedHashSet<>();
+
+    /** Kept apart from {@link #branches}, which each new branch scans, because a loop can add thousands. */
+    private final Set<BranchId> merged = new LinkedHashSet<>();
+
     private Consumer<BranchId> openListener = branch -> {};
     private boolean sealed;
     private final @Nullable BranchId ownBranch;
@@ -44,7 +48,7 @@ final class BranchLifecycle {
     BranchId openLocal() {
         // A caller may have chosen an id that would route the outcome to another resource.
         BranchId branch = open(() -> ownBranch != null
-                        && !branches.containsKey(ownBranch)
+                        && !isUsed(ownBranch)
                         && ResourceTag.nameIn(ownBranch).isEmpty()
                 ? ownBranch
                 : idGenerator.next());
@@ -53,10 +57,9 @@ final class BranchLifecycle {
     }
 
     BranchId openLocalIn(String databaseTag) {
-        BranchId branch =
-                open(() -> ownBranch != null && !branches.containsKey(BranchIdGenerator.withTag(ownBranch, databaseTag))
-                        ? BranchIdGenerator.withTag(ownBranch, databaseTag)
-                        : BranchIdGenerator.withTag(idGenerator.next(), databaseTag));
+        BranchId branch = open(() -> ownBranch != null && !isUsed(BranchIdGenerator.withTag(ownBranch, databaseTag))
+                ? BranchIdGenerator.withTag(ownBranch, databaseTag)
+                : BranchIdGenerator.withTag(idGenerator.next(), databaseTag));
         localBranches.add(branch);
         return branch;
     }
@@ -75,7 +78,7 @@ final class BranchLifecycle {
         if (list.get().exceedsBranchLimit()) {
             throw exceeded(ExceededLimit.branches());
         }
-        if (branches.size() >= ExceededLimit.MAX_OPERATIONS) {
+        if (count() >= ExceededLimit.MAX_OPERATIONS) {
             throw exceeded(ExceededLimit.operations());
         }
         BranchId branch;
@@ -107,10 +110,32 @@ final class BranchLifecycle {
 
     /** Forgets an open local branch whose id no other process has seen. */
     void discard(BranchId branch) {
+        remove(branch);
+        idGenerator.takeBack(branch);
+    }
+
+    /** Closes a local branch whose work is part of a held branch that this context already lists. */
+    void merge(BranchId branch) {
+        remove(branch);
+        merged.add(branch);
+    }
+
+    private void remove(BranchId branch) {
         close(branch, new Open());
         branches.remove(branch);
         localBranches.remove(branch);
-        idGenerator.takeBack(branch);
+    }
+
+    boolean isMerged(BranchId branch) {
+        return merged.contains(branch);
+    }
+
+    private boolean isUsed(BranchId branch) {
+        return branches.containsKey(branch) || isMerged(branch);
+    }
+
+    int count() {
+        return branches.size() + merged.size();
     }
 
     void seal() {

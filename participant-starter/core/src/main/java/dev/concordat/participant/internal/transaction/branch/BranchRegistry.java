@@ -89,7 +89,7 @@ public final class BranchRegistry {
      * Estimates from the branch ids how many branches the transaction already has, including those that left no work.
      */
     public synchronized int priorBranchCount() {
-        return branches.size() + ids.priorBranchCount();
+        return lifecycle.count() + ids.priorBranchCount();
     }
 
     /** Sets an action that runs on the opening thread whenever a branch or a call is opened. */
@@ -109,6 +109,7 @@ public final class BranchRegistry {
         RegisteredBranch state = branches.get(branch);
         return state instanceof Open
                 || state instanceof RegisteredBranch.Joined
+                || lifecycle.isMerged(branch)
                 || (state instanceof RegisteredBranch.Voted voted && voted.vote() == Vote.PREPARED)
                 || calls.hasWork(branch);
     }

@@ -128,8 +128,11 @@ public final class LocalBranches {
      */
     public void recordJoin(BranchId branch, BranchId heldBranch, String instance, LocalWork work) {
         synchronized (registry) {
-            lifecycle.close(branch, new Joined());
-            joined.add(heldBranch);
+            if (joined.add(heldBranch) || branch.equals(heldBranch)) {
+                lifecycle.close(branch, new Joined());
+            } else {
+                lifecycle.merge(branch);
+            }
             missingWork.clearRetriedBy(work);
             held.recordJoin(heldBranch, self, instance).ifPresent(causes::add);
             workCount++;
