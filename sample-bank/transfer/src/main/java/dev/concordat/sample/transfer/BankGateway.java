@@ -33,9 +33,18 @@ class BankGateway {
         }
     }
 
+    private static String slugOf(RestClientResponseException e) {
+        try {
+            ProblemDetail response = e.getResponseBodyAs(ProblemDetail.class);
+            return response == null ? "" : Problem.slugOf(response);
+        } catch (RestClientException unreadable) {
+            // Such as the error page of a proxy.
+            return "";
+        }
+    }
+
     private static Problem refusal(AccountRef account, RestClientResponseException e) {
-        ProblemDetail response = e.getResponseBodyAs(ProblemDetail.class);
-        String slug = response == null ? "" : Problem.slugOf(response);
+        String slug = slugOf(e);
         return switch (slug) {
             case "insufficient-funds" -> Problems.insufficientFunds(account);
             case "account-unknown" -> Problems.accountUnknown(account.toString());

@@ -10,6 +10,7 @@ import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-/** Tests transfers with the test kit: an in-memory coordinator, and a stub that accepts every entry for both banks. */
+/** Tests transfers with the test kit: an in-memory coordinator, and a stub for both banks. */
 @SpringBootTest
 @ConcordatTest
 class TransfersTest {
@@ -47,6 +48,13 @@ class TransfersTest {
         banks.createContext("/accounts", exchange -> {
             exchange.getRequestBody().readAllBytes();
             exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        banks.createContext("/accounts/99", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().add("Content-Type", "text/html");
+            exchange.sendResponseHeaders(502, 0);
+            exchange.getResponseBody().write("<h1>Bad Gateway</h1>".getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
         banks.start();
@@ -76,6 +84,13 @@ class TransfersTest {
 
         assertThat(controller.transfer(REQUEST, null).getBody()).contains("aborted");
         assertThat(transfers.count()).isEqualTo(before);
+    }
+
+    @Test
+    void errorPageOfAProxyIsReportedAsAnAbort() {
+        TransferRequest request = new TransferRequest("bank-a/7", "bank-b/99", "10.00");
+
+        assertThat(controller.transfer(request, null).getBody()).contains("transaction-aborted", "bank-b returned 502");
     }
 
     @Test
