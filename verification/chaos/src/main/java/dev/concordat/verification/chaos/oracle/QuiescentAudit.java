@@ -3,6 +3,7 @@ package dev.concordat.verification.chaos.oracle;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Findings;
+import dev.concordat.verification.stack.Leftovers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,7 @@ public final class QuiescentAudit {
     private final StubParticipant stub;
     private final TransferLoad transfers;
     private final BankLedgers ledgers;
+    private final Leftovers leftovers;
     private final Set<String> verified = new TreeSet<>();
     private final List<BalanceRead> reads = new ArrayList<>();
     private final Random random = new Random(1);
@@ -47,13 +49,15 @@ public final class QuiescentAudit {
             DirectLoad direct,
             StubParticipant stub,
             TransferLoad transfers,
-            BankLedgers ledgers) {
+            BankLedgers ledgers,
+            Leftovers leftovers) {
         this.coordinators = coordinators;
         this.history = history;
         this.direct = direct;
         this.stub = stub;
         this.transfers = transfers;
         this.ledgers = ledgers;
+        this.leftovers = leftovers;
     }
 
     /**
@@ -67,9 +71,10 @@ public final class QuiescentAudit {
         if (!unsettled.isEmpty()) {
             violations.add("transfers have no final answer a minute after healing: " + unsettled);
         }
-        violations.addAll(retryUntilClean(
-                remaining(healed, DRAIN_TIMEOUT),
-                () -> describe("transactions are left prepared", ledgers.prepared())));
+        if (!transfers.commitAtEachBank(Duration.ofSeconds(60))) {
+            violations.add("new transfers still fail a minute after healing");
+        }
+        violations.addAll(retryUntilClean(remaining(healed, DRAIN_TIMEOUT), leftovers::find));
         history.recordEvent("drained", Map.of("millis", (System.nanoTime() - healed) / 1_000_000));
         violations.addAll(checkLedgers());
         violations.addAll(checkBalances());

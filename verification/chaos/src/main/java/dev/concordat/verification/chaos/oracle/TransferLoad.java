@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -65,15 +66,30 @@ public final class TransferLoad {
                 Random random = new Random(seed + i);
                 threads.execute(() -> {
                     while (running.getAsBoolean()) {
-                        String key = "%s-%d".formatted(run, number.incrementAndGet());
-                        firstSentAt.put(key, history.now());
-                        open.put(key, Load.body(random));
-                        sendWithRetry(key, running);
+                        sendNew(Load.body(random), running);
                         Sleep.millis(THINK_MILLIS);
                     }
                 });
             }
         }
+    }
+
+    /** Sends transfers until one within each bank, which calls that bank twice, is committed. Returns false after the limit. */
+    public boolean commitAtEachBank(Duration limit) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        return Stream.of("bank-a", "bank-b").allMatch(bank -> commitAt(bank, () -> System.nanoTime() < deadline));
+    }
+
+    private boolean commitAt(String bank, BooleanSupplier running) {
+        for (int attempt = 0; running.getAsBoolean(); attempt++) {
+            String body = JSON.writeValueAsString(
+                    Map.of("from", bank + "/" + (2 + attempt % 10), "to", bank + "/1", "amount", "0.01"));
+            if (accepted.containsKey(sendNew(body, running))) {
+                return true;
+            }
+            Sleep.millis(250);
+        }
+        return false;
     }
 
     /** Retries all open transfers until they are final, and returns the keys of those still open after the limit. */
@@ -138,6 +154,15 @@ public final class TransferLoad {
                 order.path("from").asString(),
                 order.path("to").asString(),
                 cents);
+    }
+
+    /** Sends a new transfer, and returns its key. */
+    private String sendNew(String body, BooleanSupplier running) {
+        String key = "%s-%d".formatted(run, number.incrementAndGet());
+        firstSentAt.put(key, history.now());
+        open.put(key, body);
+        sendWithRetry(key, running);
+        return key;
     }
 
     private void sendWithRetry(String key, BooleanSupplier running) {

@@ -6,7 +6,9 @@
  *
  * <ul>
  *   <li>nothing is prepared, unfinished or a {@code hazard} after 30 s, and all nodes have caught up;
- *   <li>the balances match the acknowledged transfers;
+ *   <li>no session is left in a transaction, no admission place is taken, and each bank commits a new transfer;
+ *   <li>each transfer with an unknown outcome gets a final response when it is repeated with its key;
+ *   <li>the databases contain each acknowledged transfer once and no other, and the balances match them;
  *   <li>no consistent read of the total was wrong;
  *   <li>each transaction's history is linearizable;
  *   <li>a stub participant received only the decision, and every commit that it waits for.

@@ -15,6 +15,7 @@ import java.util.TreeMap;
  */
 public final class Node {
 
+    private final String name;
     private final Host host;
     private Program program;
     private final Map<Integer, Integer> exits = new TreeMap<>();
@@ -24,12 +25,17 @@ public final class Node {
     private List<Long> stopped = List.of();
 
     Node(Host host, Program program) {
+        this(host.name(), host, program);
+    }
+
+    Node(String name, Host host, Program program) {
+        this.name = name;
         this.host = host;
         this.program = program;
     }
 
     public String name() {
-        return host.name();
+        return name;
     }
 
     public Host host() {

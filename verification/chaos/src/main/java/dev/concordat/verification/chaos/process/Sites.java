@@ -6,12 +6,14 @@ import dev.concordat.verification.stack.Site;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.PostgresSite;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Assigns processes to hosts, and provides the settings that they need to reach each other across hosts. */
 public final class Sites {
@@ -19,8 +21,8 @@ public final class Sites {
     /** Names of the coordinators. */
     public static final List<String> COORDINATORS = List.of("n1", "n2", "n3");
 
-    /** Names of the services. */
-    public static final List<String> SERVICES = List.of("bank-a", "bank-b", "transfer");
+    /** Names of the services' instances. */
+    public static final List<String> SERVICES = List.of("bank-a", "bank-b", "bank-b2", "transfer");
 
     /** The bearer token of all coordinator clients. */
     public static final String TOKEN = "chaos-callers-token";
@@ -61,7 +63,13 @@ public final class Sites {
                 network.network());
     }
 
-    StackPlan plan(Path repository, Path logs) {
+    List<URI> bankBInstances() {
+        return Stream.of("bank-b", "bank-b2")
+                .map(name -> URI.create("http://" + network.host(name).address() + ":" + BANK_PORT))
+                .toList();
+    }
+
+    StackPlan plan(Path repository, Path logs, URI bankBProxy, boolean earlyPrepare) {
         StackPorts ports = new StackPorts(
                 List.of(COORDINATOR_PORT, COORDINATOR_PORT, COORDINATOR_PORT),
                 List.of(RAFT_PORT, RAFT_PORT, RAFT_PORT),
@@ -71,7 +79,9 @@ public final class Sites {
                 POSTGRES_PORT);
         Map<String, List<String>> extra = new LinkedHashMap<>();
         COORDINATORS.forEach(name -> extra.put(name, coordinatorArguments()));
-        SERVICES.forEach(name -> extra.put(name, serviceArguments()));
+        SERVICES.forEach(name -> extra.put(name, serviceArguments(earlyPrepare)));
+        extra.merge("bank-b2", List.of("--concordat.participant.name=bank-b"), Sites::concat);
+        extra.merge("transfer", List.of("--transfer.banks.bank-b=" + bankBProxy), Sites::concat);
         return new StackPlan(repository, logs, ports, extra, sites());
     }
 
@@ -97,21 +107,22 @@ public final class Sites {
                 "--concordat.max-lifetime=PT24H");
     }
 
-    private List<String> serviceArguments() {
+    private List<String> serviceArguments(boolean earlyPrepare) {
         return List.of(
+                "--concordat.single-transaction=" + !earlyPrepare,
                 "--concordat.coordinator.token=" + TOKEN,
                 "--concordat.participant.token=" + PARTICIPANT_TOKEN,
-                "--concordat.propagation.hosts="
-                        + SERVICES.stream()
-                                .map(name -> network.host(name).address())
-                                .collect(Collectors.joining(",")));
+                "--concordat.propagation.hosts=" + callableAddresses().collect(Collectors.joining(",")));
     }
 
     private String allowedUrls() {
-        List<String> callable = concat(SERVICES, List.of(network.hostMachine().name()));
-        return callable.stream()
-                .map(name -> "http://" + network.host(name).address())
-                .collect(Collectors.joining(","));
+        return callableAddresses().map(address -> "http://" + address).collect(Collectors.joining(","));
+    }
+
+    /** Includes this machine, which runs the proxy and the stub participant. */
+    private Stream<String> callableAddresses() {
+        return concat(SERVICES, List.of(network.hostMachine().name())).stream()
+                .map(name -> network.host(name).address());
     }
 
     private static List<String> concat(List<String> first, List<String> second) {

@@ -3,6 +3,7 @@ package dev.concordat.verification.chaos.process;
 import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.Firewall;
+import dev.concordat.verification.chaos.host.Host;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.RunDirectory;
@@ -10,20 +11,26 @@ import dev.concordat.verification.chaos.host.Shell;
 import dev.concordat.verification.chaos.host.Tools;
 import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Commands;
+import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.Nginx;
 import dev.concordat.verification.support.ProcessReaper;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The sample deployed for chaos runs, with a separate host for each process and a separate disk for each coordinator
- * and database server. Everything except the logs is removed when it is closed or this JVM exits.
+ * The sample deployed for chaos runs. Each JVM and PostgreSQL server has its own host, and each coordinator and
+ * PostgreSQL server its own disk. The two instances of bank-b have their nginx and MariaDB on this machine. Everything
+ * except the logs is removed when it is closed or this JVM exits.
  */
 public final class TestBed implements AutoCloseable {
 
@@ -38,10 +45,13 @@ public final class TestBed implements AutoCloseable {
     private final Map<String, LoopDisk> disks = new LinkedHashMap<>();
     private final Map<String, FaultControl> controls = new LinkedHashMap<>();
     private final List<LocalPostgres> servers = new ArrayList<>();
+    private final List<URI> instances = new ArrayList<>();
+    private final LocalMySql mariaDb;
+    private final Nginx proxy;
     private final BankLedgers ledgers;
     private final CoordinatorHosts coordinators;
 
-    private TestBed(Path repository, Path logs, RunDirectory run) {
+    private TestBed(Path repository, Path logs, boolean earlyPrepare, RunDirectory run) {
         cleanupGuard.onExit("rm -rf " + run.path());
         this.tools = Tools.compile(run.path().resolve("tools"));
         this.network = Network.of(run.id(), Sites.HOSTS, cleanupGuard);
@@ -67,16 +77,23 @@ public final class TestBed implements AutoCloseable {
         this.reaper = ProcessReaper.start(run.path().resolve("leash"));
         Sites sites = new Sites(network, controls);
         Database bankA = createDatabase("db-a", "bank_a", sites, run);
-        Database bankB = createDatabase("db-b", "bank_b", sites, run);
-        Database transfer = servers.getFirst().createDatabase("transfer");
+        Database transfer = createDatabase("db-b", "transfer", sites, run);
+        String bridge = network.hostMachine().address();
+        this.mariaDb = LocalMySql.start("--bind-address=127.0.0.1," + bridge);
+        nodes.put("mariadb", new Node("mariadb", network.hostMachine(), new MariaDbProgram(mariaDb)));
+        Database local = mariaDb.createDatabase("bank_b");
+        Database bankB =
+                new Database(local.name(), local.url().replace("127.0.0.1", bridge), local.user(), local.password());
+        this.proxy = Nginx.start(bridge, sites.bankBInstances(), logs.resolve("nginx.log"));
         this.ledgers = new BankLedgers(List.of(bankA, bankB), transfer);
-        StackPlan plan = sites.plan(repository, logs);
+        StackPlan plan = sites.plan(repository, logs, proxy.url(), earlyPrepare);
         Commands commands = new Commands(plan, run.path());
         this.coordinators = new CoordinatorHosts(commands, network, logs, reaper);
         Sites.COORDINATORS.forEach(
                 slot -> nodes.put(slot, new Node(network.host(slot), new Service(coordinators.initialProcess(slot)))));
         addService(commands.bank("bank-a", plan.ports().bankA(), bankA), logs);
         addService(commands.bank("bank-b", plan.ports().bankB(), bankB), logs);
+        addService(commands.bank("bank-b2", plan.ports().bankB(), bankB), logs);
         addService(commands.transfer(transfer), logs);
     }
 
@@ -84,9 +101,10 @@ public final class TestBed implements AutoCloseable {
      * Creates the hosts, disks and databases. A {@link Supervisor} must start the services.
      *
      * @param repository the root of the built source tree
+     * @param earlyPrepare whether the services run without {@code concordat.single-transaction}
      */
-    public static TestBed create(Path repository, Path logs) {
-        return new TestBed(repository, logs, RunDirectory.create());
+    public static TestBed create(Path repository, Path logs, boolean earlyPrepare) {
+        return new TestBed(repository, logs, earlyPrepare, RunDirectory.create());
     }
 
     public Network network() {
@@ -108,6 +126,18 @@ public final class TestBed implements AutoCloseable {
     /** Returns a reader for the services' databases. */
     public BankLedgers ledgers() {
         return ledgers;
+    }
+
+    public Leftovers leftovers() {
+        return new Leftovers(
+                Stream.concat(servers.stream().map(LocalPostgres::admin), Stream.of(mariaDb.admin()))
+                        .toList(),
+                instances);
+    }
+
+    /** Returns the hosts of all nodes, including this machine. */
+    public List<Host> hosts() {
+        return nodes.values().stream().map(Node::host).toList();
     }
 
     /** Returns the nodes in start order. */
@@ -160,6 +190,8 @@ public final class TestBed implements AutoCloseable {
             node.kill();
         }
         servers.forEach(LocalPostgres::close);
+        mariaDb.close();
+        proxy.close();
         reaper.close();
         cleanupGuard.close();
     }
@@ -170,12 +202,13 @@ public final class TestBed implements AutoCloseable {
         // initdb does not flush its files, so a power cut could leave a server that cannot start.
         Shell.run("sync", "--file-system", run.path().resolve(server).toString());
 
-        nodes.put(server, new Node(network.host(server), new DatabaseServer(postgres)));
+        nodes.put(server, new Node(network.host(server), new PostgresProgram(postgres)));
         return postgres.createDatabase(name);
     }
 
     private void addService(JavaProcess.Command command, Path logs) {
         JavaProcess process = new JavaProcess(command, logs.resolve(command.name() + ".log"), reaper);
+        instances.add(command.url());
         nodes.put(command.name(), new Node(network.host(command.name()), new Service(process)));
     }
 

@@ -3,9 +3,11 @@ package dev.concordat.verification.chaos.run;
 import dev.concordat.verification.chaos.host.Tools;
 import dev.concordat.verification.chaos.oracle.History;
 import dev.concordat.verification.chaos.process.TestBed;
+import dev.concordat.verification.support.Nginx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -30,7 +32,10 @@ public final class Chaos {
             System.exit(2);
             return;
         }
-        List<String> missing = Tools.missing();
+        List<String> missing = new ArrayList<>(Tools.missing());
+        if (!Nginx.isInstalled()) {
+            missing.add("nginx is not installed: apt-get install nginx");
+        }
         if (!missing.isEmpty()) {
             missing.forEach(System.err::println);
             System.exit(2);
@@ -45,7 +50,7 @@ public final class Chaos {
                 outputDirectory.resolve("schedule.txt"), settings.schedule().describe());
         Path logs = outputDirectory.resolve("logs");
         OldLogs.discard(logs);
-        try (TestBed testBed = TestBed.create(settings.repository(), logs);
+        try (TestBed testBed = TestBed.create(settings.repository(), logs, settings.earlyPrepare());
                 History history = new History(outputDirectory.resolve("events.jsonl"))) {
             ChaosRun chaosRun = new ChaosRun(settings, testBed, history);
             Summary summary = chaosRun.run();

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Executes a chaos run. Each round applies load, injects faults, heals them and verifies the result. */
 final class ChaosRun {
 
-    /** Long enough for a machine on which nine JVMs start concurrently. */
+    /** Long enough for a machine on which all JVMs start concurrently. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(5);
 
     private final Settings settings;
@@ -59,7 +59,8 @@ final class ChaosRun {
         this.transfers = new TransferLoad(url("transfer", Sites.TRANSFER_PORT), history, transferAvailability);
         this.readers = new TotalReaders(url("transfer", Sites.TRANSFER_PORT), settings.reads());
         this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
-        this.audit = new QuiescentAudit(coordinators, history, direct, stub, transfers, testBed.ledgers());
+        this.audit = new QuiescentAudit(
+                coordinators, history, direct, stub, transfers, testBed.ledgers(), testBed.leftovers());
         this.faultInjector = new FaultInjector(testBed, new RoleResolver(testBed, coordinators), progressLog);
     }
 
@@ -70,6 +71,10 @@ final class ChaosRun {
         Supervisor supervisor = new Supervisor(testBed.nodes(), progressLog::log);
         try {
             awaitReady();
+            // Otherwise the first faults would hit services that are still loading classes.
+            if (!transfers.commitAtEachBank(READY_LIMIT)) {
+                throw new IllegalStateException("transfers fail even without faults");
+            }
             List<Round> rounds = settings.schedule().rounds();
             for (int i = 0; i < rounds.size() && summary.isClean(); i++) {
                 progressLog.log("round %d of %d".formatted(i + 1, rounds.size()));

@@ -122,9 +122,8 @@ final class FaultInjector {
         long deadline = System.nanoTime() + millis * 1_000_000;
         while (System.nanoTime() < deadline) {
             for (Host host : hosts) {
-                testBed.network().namespacedHosts().stream()
-                        .filter(peer -> !peer.equals(host))
-                        .forEach(peer -> testBed.network().resetConnections(host, peer));
+                testBed.hosts().stream().filter(peer -> !peer.equals(host)).forEach(peer -> testBed.network()
+                        .resetConnections(host, peer));
             }
             Sleep.millis(everyMillis);
         }
@@ -198,7 +197,7 @@ final class FaultInjector {
     private List<PacketRule> lossRules(List<Host> hosts, int percent) {
         List<PacketRule> rules = new ArrayList<>();
         for (Host to : hosts) {
-            for (Host from : testBed.network().namespacedHosts()) {
+            for (Host from : testBed.hosts()) {
                 if (!from.equals(to)) {
                     rules.add(new PacketRule.Drop(from, to, percent));
                 }

@@ -23,7 +23,7 @@ record RoleAssignment(String leader, List<String> followers) {
             case LEADER -> leader;
             case FOLLOWER -> followers.getFirst();
             case OTHER_FOLLOWER -> followers.getLast();
-            case BANK_A, BANK_B, TRANSFER, DB_A, DB_B, CLIENT -> target.toString();
+            case BANK_A, BANK_B, BANK_B2, TRANSFER, DB_A, DB_B, MARIADB, CLIENT -> target.toString();
         };
     }
 
@@ -42,8 +42,8 @@ record RoleAssignment(String leader, List<String> followers) {
     /** Returns the targets' hosts, except for this machine. */
     List<Host> hosts(TestBed testBed, List<Target> targets) {
         return targets.stream()
-                .filter(target -> target != Target.CLIENT)
-                .map(target -> testBed.network().host(name(target)))
+                .map(target -> host(testBed, target))
+                .filter(host -> !host.isHostMachine())
                 .toList();
     }
 
@@ -55,17 +55,20 @@ record RoleAssignment(String leader, List<String> followers) {
         List<Pair> pairs = new ArrayList<>();
         for (Target sender : from) {
             for (Target receiver : to) {
-                if (sender != receiver && !isAuditLink(sender, receiver)) {
-                    pairs.add(new Pair(
-                            testBed.network().host(name(sender)),
-                            testBed.network().host(name(receiver))));
+                Pair pair = new Pair(host(testBed, sender), host(testBed, receiver));
+                boolean auditLink = (pair.from().isHostMachine() && receiver.isDatabase())
+                        || (pair.to().isHostMachine() && sender.isDatabase());
+                if (!pair.from().equals(pair.to()) && !auditLink) {
+                    pairs.add(pair);
                 }
             }
         }
         return pairs;
     }
 
-    private static boolean isAuditLink(Target sender, Target receiver) {
-        return (sender == Target.CLIENT && receiver.isDatabase()) || (receiver == Target.CLIENT && sender.isDatabase());
+    private Host host(TestBed testBed, Target target) {
+        return target == Target.CLIENT
+                ? testBed.network().hostMachine()
+                : testBed.node(name(target)).host();
     }
 }

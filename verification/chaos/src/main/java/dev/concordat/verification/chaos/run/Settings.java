@@ -15,8 +15,9 @@ import java.util.Properties;
  * @param schedule the faults and their times
  * @param replay the flags that reproduce the schedule
  * @param reads the number of consistent reads that must succeed
+ * @param earlyPrepare whether the services run without {@code concordat.single-transaction}
  */
-record Settings(Path repository, Path target, Schedule schedule, String replay, int reads) {
+record Settings(Path repository, Path target, Schedule schedule, String replay, int reads, boolean earlyPrepare) {
 
     private static final int MAX_MINUTES = 24 * 60;
     private static final int MAX_TIMES = 1_000;
@@ -31,7 +32,9 @@ record Settings(Path repository, Path target, Schedule schedule, String replay, 
         Path repository = Path.of(properties.getProperty("chaos.repository", "."));
         Path target = Path.of(properties.getProperty("chaos.target", "target/chaos"));
         int reads = (int) number(properties, "chaos.reads", 0, Integer.MAX_VALUE);
-        String readsFlag = reads == 0 ? "" : " -Dchaos.reads=" + reads;
+        boolean earlyPrepare = flag(properties, "chaos.early-prepare");
+        String options =
+                (reads == 0 ? "" : " -Dchaos.reads=" + reads) + (earlyPrepare ? " -Dchaos.early-prepare=true" : "");
         String scenario = text(properties, "chaos.scenario");
         if (!scenario.isEmpty()) {
             int times = (int) number(properties, "chaos.times", 5, MAX_TIMES);
@@ -39,8 +42,9 @@ record Settings(Path repository, Path target, Schedule schedule, String replay, 
                     repository,
                     target.resolve(scenario.replace(',', '+')),
                     Scenarios.named(scenario, times),
-                    "-Dchaos.scenario=%s -Dchaos.times=%d".formatted(scenario, times) + readsFlag,
-                    reads);
+                    "-Dchaos.scenario=%s -Dchaos.times=%d".formatted(scenario, times) + options,
+                    reads,
+                    earlyPrepare);
         }
         long seed = number(properties, "chaos.seed", defaultSeed, Long.MAX_VALUE);
         int minutes = (int) number(properties, "chaos.minutes", 3, MAX_MINUTES);
@@ -51,12 +55,21 @@ record Settings(Path repository, Path target, Schedule schedule, String replay, 
                 ScheduleGenerator.generate(seed, minutes, FaultKind.parse(faults)),
                 "-Dchaos.seed=%d -Dchaos.minutes=%d%s"
                                 .formatted(seed, minutes, faults.isEmpty() ? "" : " -Dchaos.faults=" + faults)
-                        + readsFlag,
-                reads);
+                        + options,
+                reads,
+                earlyPrepare);
     }
 
     private static String text(Properties properties, String key) {
         return properties.getProperty(key, "").strip();
+    }
+
+    private static boolean flag(Properties properties, String key) {
+        String text = text(properties, key);
+        if (!text.matches("true|false|")) {
+            throw new IllegalArgumentException(key + ": '" + text + "' is neither true nor false");
+        }
+        return text.equals("true");
     }
 
     private static long number(Properties properties, String key, long defaultValue, long max) {

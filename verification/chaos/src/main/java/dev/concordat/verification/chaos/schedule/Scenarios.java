@@ -70,6 +70,7 @@ public final class Scenarios {
     private static Map<String, Pattern> patterns() {
         Map<String, Pattern> all = new TreeMap<>();
         all.put("kill-leader", new Pattern(3, 9, List.of(new Fault.Kill(LEADER))));
+        all.put("kill-mariadb", new Pattern(1, 9, List.of(new Fault.Kill(List.of(Target.MARIADB)))));
         all.put("isolate-leader", new Pattern(8, 5, List.of(isolateLeader(0))));
         all.put("flapping", new Pattern(15, 5, List.of(isolateLeader(1_000))));
         all.put(

@@ -79,9 +79,10 @@ public final class ScheduleGenerator {
             case ONE_WAY -> oneWay();
             case RING -> ring();
             case MUTE_LEADER -> new Fault.MuteLeader();
-            case RESET -> new Fault.Reset(victims(), 200 + random.nextInt(1_800));
-            case LOSS -> new Fault.Loss(victims(), 5 + random.nextInt(30));
-            case DELAY -> new Fault.Delay(victims(), 20 + random.nextInt(200), random.nextInt(150), random.nextInt(10));
+            case RESET -> new Fault.Reset(networkVictims(), 200 + random.nextInt(1_800));
+            case LOSS -> new Fault.Loss(networkVictims(), 5 + random.nextInt(30));
+            case DELAY ->
+                new Fault.Delay(networkVictims(), 20 + random.nextInt(200), random.nextInt(150), random.nextInt(10));
             case CLOCK -> clock();
             case DISK_FULL -> new Fault.Disk(coordinators(), DiskFault.FULL, 0);
             case DISK_SLOW -> new Fault.Disk(coordinators(), DiskFault.SLOW, 50 + random.nextInt(750));
@@ -100,6 +101,12 @@ public final class ScheduleGenerator {
         return random.nextInt(10) < 6 ? coordinators() : List.of(pick(Target.PARTICIPANTS));
     }
 
+    /** The network of MariaDB's host must stay untouched, so its users get the fault instead. */
+    private List<Target> networkVictims() {
+        List<Target> victims = victims();
+        return victims.contains(Target.MARIADB) ? List.of(Target.BANK_B, Target.BANK_B2) : victims;
+    }
+
     /** Usually picks the leader, sometimes a follower, and occasionally all three. */
     private List<Target> coordinators() {
         int choice = random.nextInt(10);
@@ -115,8 +122,7 @@ public final class ScheduleGenerator {
      */
     private Fault partition(Cut cut, int flapMillis) {
         Target isolated = random.nextInt(10) < 6 ? Target.LEADER : pick(List.of(Target.values()));
-        List<Target> others = new ArrayList<>(
-                isolated.isDatabase() ? List.of(Target.BANK_A, Target.BANK_B, Target.TRANSFER) : Target.COORDINATORS);
+        List<Target> others = new ArrayList<>(isolated.isDatabase() ? Target.SERVICES : Target.COORDINATORS);
         if (random.nextInt(3) == 0) {
             others.add(pick(Target.PARTICIPANTS));
             others.add(Target.CLIENT);
@@ -142,9 +148,7 @@ public final class ScheduleGenerator {
     private Fault clock() {
         int[] offsets = {7_200, -3_600, 0, 400, -400};
         int offset = offsets[random.nextInt(offsets.length)];
-        List<Target> targets = random.nextInt(4) == 0
-                ? List.of(pick(List.of(Target.BANK_A, Target.BANK_B, Target.TRANSFER)))
-                : coordinators();
+        List<Target> targets = random.nextInt(4) == 0 ? List.of(pick(Target.SERVICES)) : coordinators();
         return new Fault.Clock(targets, offset, offset == 0 ? 1_500 : 1_000);
     }
 

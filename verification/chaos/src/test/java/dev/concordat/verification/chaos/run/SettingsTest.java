@@ -27,6 +27,16 @@ class SettingsTest {
     }
 
     @Test
+    void earlyPrepareIsAVariantThatIsReplayed() {
+        Settings variant = Settings.of(of("chaos.early-prepare", "true"), 1);
+
+        assertThat(Settings.of(new Properties(), 1).earlyPrepare()).isFalse();
+        assertThat(Settings.of(fromFlags(variant.replay()), 2).earlyPrepare()).isTrue();
+        assertThatThrownBy(() -> Settings.of(of("chaos.early-prepare", "yes"), 1))
+                .hasMessageContaining("chaos.early-prepare");
+    }
+
+    @Test
     void everyScenarioHasTheRequestedNumberOfFaults() {
         for (String name : Scenarios.names()) {
             assertThat(Settings.of(of("chaos.scenario", name, "chaos.times", "7"), 1)

@@ -1,32 +1,32 @@
 package dev.concordat.verification.chaos.process;
 
-import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.LocalMySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** A PostgreSQL server and its child processes, as a {@link Program}. */
-record DatabaseServer(LocalPostgres postgres) implements Program {
+/** A MariaDB server, as a {@link Program}. */
+record MariaDbProgram(LocalMySql server) implements Program {
 
     @Override
     public void start() {
-        postgres.restart();
+        server.restart();
     }
 
     @Override
     public void kill() {
-        postgres.crash();
+        server.crash();
     }
 
     @Override
     public boolean isAlive() {
-        return postgres.isAlive();
+        return server.isAlive();
     }
 
     @Override
     public boolean isReady() {
-        try (Connection connection = postgres.admin().connect()) {
+        try (Connection connection = server.admin().connect()) {
             return connection.isValid(2);
         } catch (SQLException e) {
             return false;
@@ -35,7 +35,7 @@ record DatabaseServer(LocalPostgres postgres) implements Program {
 
     @Override
     public List<Long> pids() {
-        return postgres.processes().stream().map(ProcessHandle::pid).toList();
+        return List.of(server.process().pid());
     }
 
     @Override
