@@ -38,6 +38,15 @@ record Accelerator(Deployment deployment) {
 
     /** Tombstones are kept for an hour, whatever the retention. The services still have to delete them. */
     private void ageTombstones() {
+        try (SingleConnectionDataSource source = deployment.connect(Deployment.STOCK)) {
+            JdbcTemplate jdbc = new JdbcTemplate(source);
+            // The default level would wait for the rows of prepared branches, and lock the gaps between rows.
+            jdbc.execute("set session transaction isolation level read committed");
+            jdbc.update("""
+                    update concordat_fence set created_at = created_at - interval 1 hour
+                    where kind = 'tombstone' and timestampdiff(second, created_at, utc_timestamp()) between 15 and 3600
+                    """);
+        }
         for (String database : List.of("bank_a", "bank_b", "transfer", "orders")) {
             try (SingleConnectionDataSource source = deployment.connect(database)) {
                 JdbcTemplate jdbc = new JdbcTemplate(source);

@@ -16,19 +16,30 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Consistent reads and transfers. Each transfer has a key, a transaction lock, a TCC branch and an outbox message. */
 final class BankWorkload implements Workload {
 
+    /** Rebuilds each request's body, which identifies a transfer whose response named no transaction. */
+    private static final String STORED = """
+            select format('{"from":"%s","to":"%s","amount":"%s"}', debited, credited, round(amount_cents / 100.0, 2)), 'transfer'
+            from transfer
+            """;
+
+    private final Deployment deployment;
     private final Stack stack;
+    private final Responses responses = new Responses();
+    private final Set<String> bodies = ConcurrentHashMap.newKeySet();
     private final TransferClient client;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final List<JsonNode> wrongTotals = new CopyOnWriteArrayList<>();
 
-    BankWorkload(Stack stack) {
-        this.stack = stack;
+    BankWorkload(Deployment deployment) {
+        this.deployment = deployment;
+        this.stack = deployment.stack();
         this.client = new TransferClient(Http.CLIENT, stack.transfer().url().resolve("/transfers"));
     }
 
@@ -36,26 +47,43 @@ final class BankWorkload implements Workload {
     public Map<String, Scheduler.Task> operations() {
         return Map.of(
                 "transfer",
-                () -> transfer(1),
+                () -> transfer(false),
                 "repeated transfer",
-                () -> transfer(2),
+                () -> transfer(true),
                 "consistent read",
                 this::readTotal);
     }
 
-    private void transfer(int attempts) {
-        String body = Load.body(ThreadLocalRandom.current());
+    private void transfer(boolean repeat) {
+        String body = Stream.generate(() -> Load.body(ThreadLocalRandom.current()))
+                .filter(bodies::add)
+                .findFirst()
+                .orElseThrow();
         String key = UUID.randomUUID().toString();
-        List<TransferReply> replies = Stream.generate(() -> client.send(body, key))
-                .limit(attempts)
-                .distinct()
-                .toList();
-        for (TransferReply reply : replies) {
-            if (reply instanceof TransferReply.Acknowledged committed) {
-                acknowledged.add(committed.transaction());
+        responses.record(body, Responses.Outcome.UNKNOWN);
+        long start = System.nanoTime();
+        TransferReply first = send(body, key);
+        if (repeat) {
+            TransferReply second = send(body, key);
+            if (!second.equals(first)
+                    && System.nanoTime() - start > TimeUnit.SECONDS.toNanos(Settings.RETENTION_SECONDS)) {
+                // The key may have expired, and the repeat is then a transfer of its own.
+                responses.exclude(body);
             }
+            assertThat(second).isEqualTo(first);
         }
-        assertThat(replies).singleElement().isInstanceOf(TransferReply.Acknowledged.class);
+        assertThat(first).isInstanceOf(TransferReply.Acknowledged.class);
+    }
+
+    private TransferReply send(String body, String key) {
+        TransferReply reply = client.send(body, key);
+        if (reply instanceof TransferReply.Acknowledged committed) {
+            acknowledged.add(committed.transaction());
+            responses.record(body, Responses.Outcome.ACKNOWLEDGED);
+        } else if (!(reply instanceof TransferReply.Unsettled)) {
+            responses.record(body, Responses.Outcome.ABORTED);
+        }
+        return reply;
     }
 
     private void readTotal() throws IOException, InterruptedException {
@@ -71,6 +99,9 @@ final class BankWorkload implements Workload {
         assertThat(findings.violations()).isEmpty();
         assertThat(acknowledged.stream().filter(id -> !findings.recorded().contains(id)))
                 .as("lost transfers")
+                .isEmpty();
+        assertThat(responses.violations(Effect.query(deployment, "transfer", STORED), List.of("transfer")))
+                .as("transfers")
                 .isEmpty();
         assertThat(EffectAudit.of(stack))
                 .isEqualTo(EffectAudit.expectedAfter(findings.recorded().size()));

@@ -1,12 +1,15 @@
 package dev.concordat.verification.soak;
 
 import dev.concordat.verification.stack.ColdStart;
+import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LauncherJar;
+import dev.concordat.verification.support.LocalMySql;
+import dev.concordat.verification.support.Nginx;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
@@ -17,18 +20,30 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** The sample on three coordinators with a history, and two instances of {@link OrderService}, with short retentions. */
+/**
+ * The sample on three coordinators with a history, two instances of {@link OrderService}, and two of {@link StockService}
+ * behind nginx, all with the README's settings and short retentions. The stock is in MariaDB, and the rest in PostgreSQL.
+ */
 final class Deployment implements AutoCloseable {
+
+    static final String STOCK = "stock";
 
     private final Settings settings;
     private final Stack stack;
     private final ProcessReaper reaper;
-    private final Path launcher;
+    private final Path orderLauncher;
+    private final LocalMySql mariaDb;
+    private final Database stockDatabase;
+    private final List<JavaProcess> stockServices;
+    private final Nginx stockProxy;
+    private final List<JavaProcess> publishers = new CopyOnWriteArrayList<>();
     private final List<JavaProcess> orderServices = new CopyOnWriteArrayList<>();
 
     Deployment(Settings settings) throws IOException {
@@ -54,19 +69,32 @@ final class Deployment implements AutoCloseable {
                 Map.of("n1", node, "n2", node, "n3", node, "bank-a", bank, "bank-b", bank, "transfer", transfer)));
         Path directory = Files.createTempDirectory("concordat-soak-");
         this.reaper = ProcessReaper.start(directory);
-        this.launcher = LauncherJar.write(directory.resolve("orders.jar"), OrderService.class);
+        this.orderLauncher = LauncherJar.write(directory.resolve("orders.jar"), OrderService.class);
+        this.mariaDb = LocalMySql.start();
+        this.stockDatabase = mariaDb.createDatabase(STOCK);
+        Path stockLauncher = LauncherJar.write(directory.resolve("stock.jar"), StockService.class);
+        this.stockServices = List.of(newInstance(STOCK, stockLauncher), newInstance(STOCK, stockLauncher));
+        this.stockProxy = Nginx.start(
+                "127.0.0.1",
+                stockServices.stream().map(JavaProcess::url).toList(),
+                settings.output().resolve("nginx.log"));
     }
 
-    void start() {
+    void start() throws IOException {
         stack.postgres().createDatabase("history");
         stack.postgres().createDatabase("orders");
-        try (SingleConnectionDataSource orders = connect("orders")) {
+        try (SingleConnectionDataSource orders = connect("orders");
+                SingleConnectionDataSource stock = connect(STOCK)) {
             new JdbcTemplate(orders).execute(Items.TABLE);
+            new JdbcTemplate(orders).execute(PurchaseLines.TABLE);
+            new JdbcTemplate(stock).execute(Reservation.TABLE);
         }
         stack.startCoordinators();
         stack.startServices();
+        stockServices.forEach(JavaProcess::start);
         addOrderService();
         addOrderService();
+        stockServices.forEach(JavaProcess::awaitReady);
     }
 
     Stack stack() {
@@ -80,11 +108,49 @@ final class Deployment implements AutoCloseable {
 
     /** Returns one process of each kind that lives through the second half. A restart would hide a leak. */
     List<JavaProcess> survivors() {
-        return List.of(firstNode(), stack.bankA(), stack.transfer(), orderServices.getFirst());
+        return List.of(
+                firstNode(), stack.bankA(), stack.transfer(), orderServices.getFirst(), stockServices.getFirst());
     }
 
     List<JavaProcess> orderServices() {
         return List.copyOf(orderServices);
+    }
+
+    URI anyOrderService() {
+        List<JavaProcess> instances = orderServices();
+        return instances
+                .get(ThreadLocalRandom.current().nextInt(instances.size()))
+                .url();
+    }
+
+    List<JavaProcess> stockServices() {
+        return stockServices;
+    }
+
+    /** Returns the current instances of all services. */
+    List<JavaProcess> services() {
+        return Stream.of(List.of(stack.bankA(), stack.bankB(), stack.transfer()), orderServices, stockServices)
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the instances with {@link OrderEvents}, including those that were replaced. */
+    List<JavaProcess> publishers() {
+        return List.copyOf(publishers);
+    }
+
+    Path eventFile(String instance) {
+        return settings.output().resolve(instance + ".events");
+    }
+
+    LocalMySql mariaDb() {
+        return mariaDb;
+    }
+
+    Leftovers leftovers() {
+        return new Leftovers(
+                List.of(stack.postgres().admin(), mariaDb.admin()),
+                services().stream().map(JavaProcess::url).toList());
     }
 
     /** Stops routing requests to the newest instance, and returns it. */
@@ -93,23 +159,40 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts an instance with a new name and port. */
-    void addOrderService() {
+    void addOrderService() throws IOException {
+        JavaProcess instance = newInstance(
+                "orders",
+                orderLauncher,
+                "--concordat.one-phase-commit=true",
+                "--soak.stock=" + stockProxy.url(),
+                "--spring.cache.caffeine.spec=maximumSize=2000",
+                "--spring.autoconfigure.exclude=" + HibernateJpaAutoConfiguration.class.getName());
+        instance.start();
+        instance.awaitReady();
+        orderServices.add(instance);
+    }
+
+    private JavaProcess newInstance(String service, Path launcher, String... more) throws IOException {
         int port = Ports.free();
-        String name = "orders-" + port;
-        Database database = database("orders");
-        List<String> arguments = serviceArguments(
+        String name = service + "-" + publishers.size();
+        Database database = database(service);
+        List<String> common = serviceArguments(
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
-                "--spring.application.name=orders",
+                "--spring.application.name=" + service,
+                "--spring.data.jpa.repositories.enabled=false",
+                "--spring.http.clients.read-timeout=20s",
+                "--concordat.callbacks.kept=1m",
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
                 "--management.endpoints.web.exposure.include=health,prometheus",
-                "--concordat.one-phase-commit=true",
+                "--soak.events=" + Files.createFile(eventFile(name)),
                 "--concordat.coordinator.urls="
                         + stack.coordinators().stream()
                                 .map(node -> node.url().toString())
                                 .collect(Collectors.joining(",")));
+        List<String> arguments = Stream.concat(common.stream(), Stream.of(more)).toList();
         List<String> options = Stream.concat(UnpackedJar.SMALL_JVM_OPTIONS.stream(), ColdStart.JVM_OPTIONS.stream())
                 .toList();
         JavaProcess instance = new JavaProcess(
@@ -117,12 +200,14 @@ final class Deployment implements AutoCloseable {
                         name, List.of(), launcher, options, arguments, URI.create("http://127.0.0.1:" + port)),
                 settings.output().resolve(name + ".log"),
                 reaper);
-        instance.start();
-        instance.awaitReady();
-        orderServices.add(instance);
+        publishers.add(instance);
+        return instance;
     }
 
     Database database(String name) {
+        if (name.equals(STOCK)) {
+            return stockDatabase;
+        }
         Database bank = stack.bankDatabase(0);
         return new Database(name, bank.url().replace(bank.name(), name), bank.user(), bank.password());
     }
@@ -135,6 +220,8 @@ final class Deployment implements AutoCloseable {
     private List<String> serviceArguments(String... more) {
         return Stream.concat(
                         Stream.of(
+                                "--concordat.single-transaction=true",
+                                "--concordat.strict=true",
                                 "--concordat.timeout=" + Settings.RETENTION,
                                 "--spring.datasource.hikari.maximum-pool-size=8",
                                 "--concordat.participant.fence-retention=" + Settings.RETENTION,
@@ -146,6 +233,8 @@ final class Deployment implements AutoCloseable {
     @Override
     public void close() {
         reaper.close();
+        stockProxy.close();
+        mariaDb.close();
         stack.close();
     }
 }

@@ -9,9 +9,10 @@ import dev.concordat.participant.lock.TimedLock;
 import java.time.Duration;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Import;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -19,7 +20,9 @@ import org.springframework.web.client.RestClient;
 /** A service with the features that the sample lacks. It runs as a process; {@code peer} is the port of an instance to call. */
 @EnableAutoConfiguration
 @RestController
-@Import(Items.class)
+@EnableAsync
+@EnableCaching
+@Import({Items.class, Purchases.class, PurchaseLines.class, OrderEvents.class, Aborts.class})
 public class OrderService {
 
     private static final Duration LOCK_TTL = Duration.ofSeconds(10);
@@ -40,15 +43,15 @@ public class OrderService {
         SpringApplication.run(OrderService.class, arguments);
     }
 
-    @PostMapping("/plain")
-    @GlobalTransactional
-    public void plain(String order, int peer) {
+    @PostMapping("/early-prepare")
+    @GlobalTransactional(prepare = Prepare.ON_RETURN)
+    public void earlyPrepare(String order, int peer) {
         items.add(order, 1);
         call(peer, "add", order, 2);
     }
 
     @PostMapping("/conversation")
-    @GlobalTransactional(prepare = Prepare.ON_REQUEST)
+    @GlobalTransactional
     public void conversation(String order, int peer) {
         call(peer, "add", order, 1);
         call(peer, "copy", order, 2);
@@ -87,7 +90,7 @@ public class OrderService {
     @GlobalTransactional(saga = true)
     public void cancelledSaga(String order, int peer) {
         saga(order, peer);
-        throw new CancelledException();
+        throw new Aborts.CancelledException();
     }
 
     /** The timeout exceeds {@code max-lifetime}, as that of a long saga does, and ends during the next burst. */
@@ -104,17 +107,10 @@ public class OrderService {
         items.reserve(order, 2);
     }
 
-    @ExceptionHandler(CancelledException.class)
-    public String cancelled() {
-        return "cancelled";
-    }
-
     private void call(int peer, String action, String order, int line) {
         http.post()
                 .uri("http://127.0.0.1:" + peer + "/items/{action}?order={order}&line={line}", action, order, line)
                 .retrieve()
                 .toBodilessEntity();
     }
-
-    static final class CancelledException extends RuntimeException {}
 }

@@ -2,23 +2,16 @@ package dev.concordat.verification.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Places orders at random instances of {@link OrderService}. */
 final class OrderWorkload implements Workload {
 
     private final Deployment deployment;
-    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Responses responses = new Responses();
 
     OrderWorkload(Deployment deployment) {
         this.deployment = deployment;
@@ -27,57 +20,59 @@ final class OrderWorkload implements Workload {
     @Override
     public Map<String, Scheduler.Task> operations() {
         return Map.of(
-                "plain transaction", () -> commit("plain"),
-                "conversation", () -> commit("conversation"),
-                "one-phase commit", () -> commit("one-phase"),
-                "timed locks", () -> commit("timed-locks"),
-                "saga", () -> commit("saga"),
-                "resumed saga", this::suspendAndResume,
-                "cancelled saga", () -> post("cancelled-saga", "aborted-" + UUID.randomUUID()),
-                "expired saga", () -> post("suspend", "aborted-" + UUID.randomUUID()));
+                "early prepare",
+                () -> commit("early-prepare"),
+                "conversation",
+                () -> commit("conversation"),
+                "one-phase commit",
+                () -> commit("one-phase"),
+                "timed locks",
+                () -> commit("timed-locks"),
+                "saga",
+                () -> commit("saga"),
+                "resumed saga",
+                this::suspendAndResume,
+                "cancelled saga",
+                () -> assertThat(place("cancelled-saga")).isEqualTo(Aborts.CANCELLED),
+                "expired saga",
+                () -> suspend("expired-" + UUID.randomUUID()));
     }
 
     private void commit(String path) throws IOException, InterruptedException {
+        assertThat(place(path)).isEmpty();
+    }
+
+    private String place(String path) throws IOException, InterruptedException {
         String order = path + "-" + UUID.randomUUID();
-        post(path, order);
-        acknowledged.add(order);
+        return responses.post(order, url(path, order));
     }
 
     private void suspendAndResume() throws IOException, InterruptedException {
         String order = "resumed-" + UUID.randomUUID();
-        String saga = post("suspend", order);
-        Http.send("POST", anyInstance() + "/resume?order=" + order + "&saga=" + saga);
-        acknowledged.add(order);
+        String saga = suspend(order);
+        assertThat(responses.post(order, url("resume", order) + "&saga=" + saga))
+                .isEmpty();
     }
 
-    private String post(String path, String order) throws IOException, InterruptedException {
-        return Http.send(
-                "POST",
-                anyInstance() + "/" + path + "?order=" + order + "&peer="
-                        + anyInstance().getPort());
+    /** Returns the id of a saga that must abort unless it is resumed. */
+    private String suspend(String order) throws IOException, InterruptedException {
+        String saga = Http.send("POST", url("suspend", order));
+        assertThat(saga).doesNotStartWith(Aborts.ABORTED);
+        return saga;
     }
 
-    private URI anyInstance() {
-        List<JavaProcess> instances = deployment.orderServices();
-        return instances
-                .get(ThreadLocalRandom.current().nextInt(instances.size()))
-                .url();
+    private String url(String path, String order) {
+        return deployment.anyOrderService() + "/" + path + "?order=" + order + "&peer="
+                + deployment.anyOrderService().getPort();
     }
 
     @Override
     public void audit() throws IOException, InterruptedException {
-        try (SingleConnectionDataSource source = deployment.connect("orders")) {
-            JdbcTemplate jdbc = new JdbcTemplate(source);
-            List<String> wrong = jdbc.queryForList("""
-                    select order_id from item group by order_id
-                    having count(*) <> 2 or not bool_and(confirmed) or order_id like 'aborted-%'
-                    """, String.class);
-            assertThat(wrong).as("partial or aborted orders").isEmpty();
-            Set<String> stored = Set.copyOf(jdbc.queryForList("select order_id from item", String.class));
-            assertThat(acknowledged.stream().filter(order -> !stored.contains(order)))
-                    .as("lost orders")
-                    .isEmpty();
-        }
+        List<Effect> stored =
+                Effect.query(deployment, "orders", "select order_id, line || ' confirmed=' || confirmed from item");
+        assertThat(responses.violations(stored, List.of("1 confirmed=true", "2 confirmed=true")))
+                .as("orders")
+                .isEmpty();
         String metrics = Http.send("GET", deployment.orderServices().getFirst().url() + "/actuator/prometheus");
         assertThat(ProcessSampler.sum(metrics, "^concordat_commits_one_phase_total\\S*committed\\S* (\\d+)"))
                 .as("one-phase commits")

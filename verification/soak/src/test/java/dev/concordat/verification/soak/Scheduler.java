@@ -40,12 +40,16 @@ final class Scheduler implements AutoCloseable {
         });
     }
 
+    /** Returns the time until this offset in a period is next reached. */
+    static long nanosUntil(long offset, Duration period) {
+        return Math.floorMod(offset - System.nanoTime(), period.toNanos());
+    }
+
     private void start(String name, Duration period, long offset, Runnable work) {
         recorder.expect(name);
         threads.add(Thread.ofPlatform().name(name).start(() -> {
             try {
-                while (!closed.await(
-                        Math.floorMod(offset - System.nanoTime(), period.toNanos()), TimeUnit.NANOSECONDS)) {
+                while (!closed.await(nanosUntil(offset, period), TimeUnit.NANOSECONDS)) {
                     work.run();
                 }
             } catch (InterruptedException e) {

@@ -14,7 +14,8 @@ import java.time.Instant;
  */
 record Settings(Path repository, Path output, Duration duration, double rate, String keyRetention) {
 
-    static final String RETENTION = "10s";
+    static final int RETENTION_SECONDS = 10;
+    static final String RETENTION = RETENTION_SECONDS + "s";
 
     /**
      * The period of the load's bursts. A block of summaries expires only when it is full or no transaction has finished

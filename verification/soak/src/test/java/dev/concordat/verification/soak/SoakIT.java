@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.stack.AuditCommand;
+import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,16 +23,17 @@ import org.junit.jupiter.api.Test;
  * mvn -Psoak -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
  * </pre>
  *
- * <p>{@code SoakIT} runs the sample, and a service with the features that it lacks, on three nodes and PostgreSQL with
- * retentions of seconds. The rate is in operations per second, sent in bursts. It rolls the coordinators, replaces
- * instances and restarts the database. It also requests snapshots, transfers leadership every minute and backdates
- * tombstones, because those cleanups have no setting.
+ * <p>{@code SoakIT} runs a {@link Deployment}: the sample, and two services with the features that it lacks. They have
+ * the README's settings, and one operation selects early prepare. It needs nginx. The rate is in operations per second,
+ * sent in bursts. During bursts, it rolls the
+ * coordinators, replaces instances and restarts the databases. It also requests snapshots, transfers leadership every
+ * minute and backdates tombstones, because those cleanups have no setting.
  *
- * <p>It fails if the audit is not clean, a feature stops succeeding, or one of these rises through all three thirds of
- * the second half:
+ * <p>It fails if rows, listeners or cached values contradict the {@link Responses}, there are {@link Leftovers}, a feature
+ * stops succeeding, or one of these rises through all three thirds of the second half:
  *
  * <ul>
- *   <li>live heap, threads, descriptors or metric series of the node and the three services that run throughout that
+ *   <li>live heap, threads, descriptors or metric series of the node and the four services that run throughout that
  *       half;
  *   <li>a node's data directory, or the size, rows or oldest row's age of one of Concordat's tables.
  * </ul>
@@ -49,7 +52,8 @@ class SoakIT {
                 LraWorkload lras = new LraWorkload(deployment.firstNode().url())) {
             deployment.start();
             List<Workload> workloads = List.of(
-                    new BankWorkload(deployment.stack()),
+                    new BankWorkload(deployment),
+                    new PurchaseWorkload(deployment),
                     new OrderWorkload(deployment),
                     lras,
                     new CoordinatorWorkload(deployment));
@@ -64,21 +68,31 @@ class SoakIT {
             SoftAssertions softly = new SoftAssertions();
             softly.assertThat(recorder.violations()).as("second half").isEmpty();
             for (Workload workload : workloads) {
-                softly.assertThatCode(() -> await().atMost(Duration.ofMinutes(3))
-                                .pollInterval(Duration.ofSeconds(2))
-                                .ignoreExceptions()
-                                .untilAsserted(workload::audit))
-                        .doesNotThrowAnyException();
+                assertEventually(softly, workload::audit);
             }
+            assertEventually(
+                    softly, () -> assertThat(deployment.leftovers().find()).isEmpty());
             softly.assertThatCode(() -> runAuditCommand(deployment)).doesNotThrowAnyException();
             softly.assertAll();
         }
     }
 
+    private static void assertEventually(SoftAssertions softly, ThrowingRunnable audit) {
+        softly.assertThatCode(() -> await().atMost(Duration.ofMinutes(3))
+                        .pollInterval(Duration.ofSeconds(2))
+                        .ignoreExceptions()
+                        .untilAsserted(audit))
+                .doesNotThrowAnyException();
+    }
+
     private static void runAuditCommand(Deployment deployment) {
         Database orders = deployment.database("orders");
-        AuditCommand.Result audit =
-                AuditCommand.of(deployment.stack()).run(orders.user(), "--database=" + orders.url());
+        Database stock = deployment.database(Deployment.STOCK);
+        AuditCommand.Result audit = AuditCommand.of(deployment.stack())
+                .run(
+                        orders.user(),
+                        "--database=" + orders.url(),
+                        "--database=" + stock.url() + "&user=" + stock.user());
         assertThat(audit.code()).as("audit: %s%s", audit.out(), audit.err()).isZero();
     }
 

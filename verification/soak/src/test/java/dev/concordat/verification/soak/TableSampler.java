@@ -15,13 +15,21 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  */
 final class TableSampler {
 
-    private static final String TABLES = """
+    private static final String POSTGRES_TABLES = """
             select relname, (select string_agg(quote_ident(attname), ',') from pg_attribute
-                             where attrelid = indrelid and attnum = any(indkey)) as key,
+                             where attrelid = indrelid and attnum = any(indkey)) as key_columns,
                    coalesce((select sum(pg_total_relation_size(relid)) from pg_partition_tree(oid)),
                             pg_total_relation_size(oid)) as bytes
             from pg_class join pg_index on indrelid = oid and indisprimary
             where relname ~ '^(concordat|history)_' and not relispartition
+            """;
+
+    private static final String MARIADB_TABLES = """
+            select table_name as relname, group_concat(concat('`', column_name, '`') order by seq_in_index) as key_columns,
+                   max(data_length + index_length) as bytes
+            from information_schema.tables join information_schema.statistics using (table_schema, table_name)
+            where table_schema = database() and table_name like 'concordat%' and index_name = 'PRIMARY'
+            group by table_name
             """;
 
     /** These have a permanent row per database, lock name, cluster or migration. */
@@ -40,7 +48,7 @@ final class TableSampler {
     }
 
     void sample() {
-        for (String database : List.of("bank_a", "bank_b", "transfer", "orders", "history")) {
+        for (String database : List.of("bank_a", "bank_b", "transfer", "orders", "history", Deployment.STOCK)) {
             try (SingleConnectionDataSource source = deployment.connect(database)) {
                 sample(database, new JdbcTemplate(source));
             }
@@ -48,12 +56,14 @@ final class TableSampler {
     }
 
     private void sample(String database, JdbcTemplate jdbc) {
-        List<Map<String, Object>> tables = jdbc.queryForList(TABLES);
+        List<Map<String, Object>> tables =
+                jdbc.queryForList(database.equals(Deployment.STOCK) ? MARIADB_TABLES : POSTGRES_TABLES);
         assertThat(tables).as("tables of " + database).isNotEmpty();
         for (Map<String, Object> row : tables) {
             String table = (String) row.get("relname");
             String name = database + "." + table;
-            List<String> keys = jdbc.queryForList("select (" + row.get("key") + ")::text from " + table, String.class);
+            List<String> keys = jdbc.queryForList(
+                    "select concat_ws(',', " + row.get("key_columns") + ") from " + table, String.class);
             long operationsPerMinute = Math.round(settings.rate() * 60);
             recorder.sample(name + " bytes", ((Number) row.get("bytes")).longValue(), operationsPerMinute * 4096);
             if (PERMANENT.contains(table)) {
