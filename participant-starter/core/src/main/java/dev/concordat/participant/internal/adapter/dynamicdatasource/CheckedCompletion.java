@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.adapter.dynamicdatasource;
 
+import com.baomidou.dynamic.datasource.tx.ConnectionFactory;
 import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -17,16 +20,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckedCompletion implements InvocationHandler {
 
+    /** The code that ends the library's local transactions. A retry replaces only work that has this name. */
+    static final String SITE = ConnectionFactory.class.getName() + ".notify";
+
     private static final Set<String> COMPLETING = Set.of("commit", "rollback", "close");
+    private static final Set<String> ENDING = Set.of("commit", "rollback");
 
     private final Connection target;
+    private final boolean participates;
 
-    private CheckedCompletion(Connection target) {
+    private CheckedCompletion(Connection target) throws SQLException {
         this.target = target;
+        this.participates = EnlistingDataSource.enlists(target);
     }
 
     /** Idempotent, because the library returns one connection per source throughout its transaction. */
-    static void install(ConnectionProxy shared) {
+    static void install(ConnectionProxy shared) throws SQLException {
         Connection target = shared.getConnection();
         if (!(Proxy.isProxyClass(target.getClass())
                 && Proxy.getInvocationHandler(target) instanceof CheckedCompletion)) {
@@ -45,6 +54,10 @@ final class CheckedCompletion implements InvocationHandler {
         }
         if (method.getName().equals("commit")) {
             DsTxSynchronizations.defer();
+        }
+        // A connection that broke before its branch existed leaves no other trace, and some pools ignore its rollback.
+        if (participates && ENDING.contains(method.getName()) && target.isClosed()) {
+            ConnectionFailures.recordRollback(SITE);
         }
         try {
             return method.invoke(target, arguments);

@@ -1,8 +1,10 @@
 package dev.concordat.participant.internal.adapter.dynamicdatasource;
 
 import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
+import com.baomidou.dynamic.datasource.tx.TransactionContext;
 import dev.concordat.participant.internal.jdbc.datasource.RoutedSources;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import java.sql.Connection;
@@ -63,7 +65,15 @@ final class RouterInterceptor implements MethodInterceptor {
     }
 
     private static Connection open(ProxyMethodInvocation call) throws Throwable {
-        return (Connection) Objects.requireNonNull(call.invocableClone().proceed());
+        try {
+            return (Connection) Objects.requireNonNull(call.invocableClone().proceed());
+        } catch (SQLException e) {
+            // Under @DSTransactional, this would have begun the source's local transaction.
+            if (TransactionContext.getXID() != null && ConnectionFailures.isRecorded(e)) {
+                ConnectionFailures.recordRollback(CheckedCompletion.SITE);
+            }
+            throw e;
+        }
     }
 
     private void requireHandled(Connection connection) throws SQLException {

@@ -25,18 +25,32 @@ public final class ConnectionFailures {
     /** Records the failure of the current thread's statement, unless its work is read-only, independent or optional. */
     public static void record(Exception failure) {
         BranchScope scope = ThreadBinding.currentScope();
-        if (scope == null || scope.isReadOnly() || LocalWorkResolver.isTolerated()) {
-            return;
-        }
-        Optional<LocalTransactions.LocalTransaction> local =
-                LocalTransactions.innermost().filter(inner -> inner.beganIn(scope));
-        if (local.stream()
-                .noneMatch(inner -> inner.isIndependent() || inner.execution().isReadOnly())) {
-            local.ifPresent(LocalTransactions.LocalTransaction::markConnectionFailed);
+        if (scope != null && isRequiredIn(scope)) {
+            localTransactionOf(scope).ifPresent(LocalTransactions.LocalTransaction::markConnectionFailed);
             if (!isRecorded(failure)) {
                 failure.addSuppressed(new MissingStatement());
             }
         }
+    }
+
+    /** Counts a local transaction that Spring does not manage as rolled back, unless {@link #record} would ignore its work. */
+    public static void recordRollback(String definition) {
+        BranchScope scope = ThreadBinding.currentScope();
+        if (scope != null && isRequiredIn(scope)) {
+            scope.branches().local().recordRollback(LocalWorkResolver.of(definition));
+        }
+    }
+
+    private static boolean isRequiredIn(BranchScope scope) {
+        return !scope.isReadOnly()
+                && !LocalWorkResolver.isTolerated()
+                && localTransactionOf(scope).stream()
+                        .noneMatch(local ->
+                                local.isIndependent() || local.execution().isReadOnly());
+    }
+
+    private static Optional<LocalTransactions.LocalTransaction> localTransactionOf(BranchScope scope) {
+        return LocalTransactions.innermost().filter(local -> local.beganIn(scope));
     }
 
     /** Counts the statement as rolled back if its exception has left a handler, because the response may still report success. */
@@ -47,7 +61,8 @@ public final class ConnectionFailures {
         }
     }
 
-    private static boolean isRecorded(Throwable thrown) {
+    /** Whether {@link #record} has recorded this exception or one of its causes. */
+    public static boolean isRecorded(Throwable thrown) {
         Throwable cause = thrown;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
             if (Stream.of(cause.getSuppressed()).anyMatch(MissingStatement.class::isInstance)) {

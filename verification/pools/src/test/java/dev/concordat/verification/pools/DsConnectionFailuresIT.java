@@ -1,0 +1,141 @@
+package dev.concordat.verification.pools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.baomidou.dynamic.datasource.annotation.DSTransactional;
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.ToleratesRollback;
+import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.support.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** Tests a {@code @DSTransactional} method whose source has no working connection. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class DsConnectionFailuresIT {
+
+    private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
+    private final Database orders = RoutedDatabases.create(Server.MARIADB);
+    private final Database stock = RoutedDatabases.create(Server.MARIADB);
+    private final ConfigurableApplicationContext context = RoutedShop.start(RoutedShop.arguments(
+            coordinator.url(),
+            Map.of("master", orders),
+            "spring.main.sources=" + OptionalWork.class.getName(),
+            "concordat.single-transaction=true",
+            "concordat.strict=true",
+            "concordat.await-completion=1m"));
+    private final RoutedShop.Notes notes = context.getBean(RoutedShop.Notes.class);
+    private final Map<Thread, Fault> nextFault = new ConcurrentHashMap<>();
+
+    enum Fault {
+        NO_CONNECTION,
+        CLOSED_BY_SERVER
+    }
+
+    static class OptionalWork {
+
+        @DSTransactional
+        @ToleratesRollback
+        public void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    private final class FailingSource extends DriverManagerDataSource {
+
+        FailingSource() {
+            super(stock.url(), stock.user(), stock.password());
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Fault fault = nextFault.remove(Thread.currentThread());
+            if (fault == Fault.NO_CONNECTION) {
+                throw new SQLException("the pool is exhausted");
+            }
+            Connection connection = super.getConnection();
+            if (fault == Fault.CLOSED_BY_SERVER) {
+                long id = connection.unwrap(org.mariadb.jdbc.Connection.class).getThreadId();
+                RoutedDatabases.jdbc(stock).execute("kill " + id);
+            }
+            return connection;
+        }
+    }
+
+    @BeforeAll
+    void addSource() {
+        context.getBean(RoutedShop.Sources.class).router().addDataSource("stock", new FailingSource());
+    }
+
+    @AfterAll
+    void stop() {
+        try (coordinator) {
+            context.close();
+        }
+    }
+
+    private Runnable takeStock(String note) {
+        return () -> notes.on("stock", () -> notes.insert(note));
+    }
+
+    private void order(String note, Fault fault, Runnable work) {
+        notes.global(() -> {
+            notes.insert(note);
+            nextFault.put(Thread.currentThread(), fault);
+            work.run();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void caughtFailureAborts(Fault fault) {
+        String note = "caught " + fault;
+        Runnable caught = () ->
+                assertThatThrownBy(() -> notes.acrossSources(takeStock(note))).isNotNull();
+
+        assertThatThrownBy(() -> order(note, fault, caught)).isInstanceOf(GlobalTransactionAbortedException.class);
+
+        assertThat(RoutedDatabases.count(orders, note)).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void retryReplacesTheFailedAttempt(Fault fault) {
+        String note = "retried " + fault;
+        RetryTemplate retry =
+                new RetryTemplate(RetryPolicy.builder().delay(Duration.ZERO).build());
+
+        order(note, fault, () -> retry.invoke(() -> notes.acrossSources(takeStock(note))));
+
+        assertThat(RoutedDatabases.count(orders, note)).isOne();
+        assertThat(RoutedDatabases.count(stock, note)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void optionalWorkIsLeftOut(Fault fault) {
+        String note = "optional " + fault;
+        OptionalWork optional = context.getBean(OptionalWork.class);
+
+        order(note, fault, () -> assertThatThrownBy(() -> optional.run(takeStock(note)))
+                .isNotNull());
+
+        assertThat(RoutedDatabases.count(orders, note)).isOne();
+        assertThat(RoutedDatabases.count(stock, note)).isZero();
+    }
+}
