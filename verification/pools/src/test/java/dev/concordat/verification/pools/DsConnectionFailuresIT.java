@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.dynamic.datasource.annotation.DSTransactional;
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.ToleratesRollback;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
@@ -12,10 +13,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,8 +26,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests a {@code @DSTransactional} method whose source has no working connection. */
+/** Tests local transactions whose dynamic source has no working connection, or is overloaded. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class DsConnectionFailuresIT {
@@ -38,6 +42,7 @@ class DsConnectionFailuresIT {
             "spring.main.sources=" + OptionalWork.class.getName(),
             "concordat.single-transaction=true",
             "concordat.strict=true",
+            "concordat.participant.max-held=1",
             "concordat.await-completion=1m"));
     private final RoutedShop.Notes notes = context.getBean(RoutedShop.Notes.class);
     private final Map<Thread, Fault> nextFault = new ConcurrentHashMap<>();
@@ -137,5 +142,49 @@ class DsConnectionFailuresIT {
 
         assertThat(RoutedDatabases.count(orders, note)).isOne();
         assertThat(RoutedDatabases.count(stock, note)).isZero();
+    }
+
+    /** Runs a transaction that catches the work's refusal, while another one has the only place in the stock's database. */
+    private void assertCaughtOverloadAborts(Runnable work) {
+        CompletableFuture<Boolean> holding = new CompletableFuture<>();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        CompletableFuture<Void> holder = CompletableFuture.runAsync(() -> notes.global(() -> {
+            takeStock("holder").run();
+            holding.complete(true);
+            release.join();
+        }));
+        CompletableFuture.anyOf(holding, holder).join();
+
+        try {
+            assertThatThrownBy(() -> notes.global(() -> assertRefusedWithoutWaiting(work)))
+                    .isInstanceOf(GlobalTransactionAbortedException.class);
+        } finally {
+            release.complete(true);
+            holder.join();
+        }
+    }
+
+    private static void assertRefusedWithoutWaiting(Runnable work) {
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(work::run)
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasMessageContaining("open already");
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
+    @Test
+    void caughtOverloadOfDsTransactionalAborts() {
+        assertCaughtOverloadAborts(() -> notes.acrossSources(takeStock("refused")));
+    }
+
+    @Test
+    void caughtOverloadOfSpringsTransactionAborts() {
+        TransactionTemplate template = context.getBean(TransactionTemplate.class);
+
+        assertCaughtOverloadAborts(
+                () -> notes.on("stock", () -> template.executeWithoutResult(status -> notes.insert("refused"))));
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.dynamicdatasource;
 import com.baomidou.dynamic.datasource.tx.ConnectionFactory;
 import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -24,10 +25,10 @@ final class CheckedCompletion implements InvocationHandler {
     static final String SITE = ConnectionFactory.class.getName() + ".notify";
 
     private static final Set<String> COMPLETING = Set.of("commit", "rollback", "close");
-    private static final Set<String> ENDING = Set.of("commit", "rollback");
 
     private final Connection target;
     private final boolean participates;
+    private final int initialWorkCount = workCount();
 
     private CheckedCompletion(Connection target) throws SQLException {
         this.target = target;
@@ -46,6 +47,19 @@ final class CheckedCompletion implements InvocationHandler {
         }
     }
 
+    private static int workCount() {
+        return BranchScope.current().map(scope -> scope.branches().workCount()).orElse(0);
+    }
+
+    /** Work can be missing without a branch: if the connection broke before that began, or a statement was refused. */
+    private boolean losesWork(String method) throws SQLException {
+        return switch (method) {
+            case "commit" -> target.isClosed();
+            case "rollback" -> target.isClosed() || workCount() > initialWorkCount;
+            default -> false;
+        };
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
@@ -55,8 +69,7 @@ final class CheckedCompletion implements InvocationHandler {
         if (method.getName().equals("commit")) {
             DsTxSynchronizations.defer();
         }
-        // A connection that broke before its branch existed leaves no other trace, and some pools ignore its rollback.
-        if (participates && ENDING.contains(method.getName()) && target.isClosed()) {
+        if (participates && arguments == null && losesWork(method.getName())) {
             ConnectionFailures.recordRollback(SITE);
         }
         try {
