@@ -59,6 +59,8 @@ public class CoordinatorApplication {
     public static void main(String[] arguments) {
         UnsafeWarning.suppress();
         if (isCommand(arguments)) {
+            // The driver logs even expected errors, which would mix with the audit's report on standard output.
+            System.setProperty("mariadb.logging.disable", "true");
             System.exit(Shell.run(Arrays.asList(arguments), System.getenv(), System.out, System.err));
         }
         Arrays.stream(arguments)
