@@ -903,7 +903,7 @@
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,CommitBatchCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
+        <it.test>CrashMatrixIT,CommitBatchCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT,HeldBranchFaultsIT</it.test>
         <it.excluded></it.excluded>
         <long.prefix></long.prefix>
         <tests.totals-only>false</tests.totals-only>

@@ -219,6 +219,7 @@
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
             <training.skip>${training.skip}</training.skip>
+            <crash.ways>${crash.ways}</crash.ways>
             <probe.seed>${probe.seed}</probe.seed>
             <probe.runs>${probe.runs}</probe.runs>
             <probe.first>${probe.first}</probe.first>

@@ -48,8 +48,17 @@ public final class LocalMySql implements MySqlServer {
     /** Starts a new server on the given port. */
     public static LocalMySql start(int port, String... options) {
         try {
-            LocalMySql created = new LocalMySql(
-                    MySqlBinaries.home(), Files.createTempDirectory("concordat-mysql-"), port, List.of(options));
+            return start(MySqlBinaries.home(), port, options);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot unpack MariaDB", e);
+        }
+    }
+
+    /** Starts a new server of the installation in {@code home}, whichever one the other tests use. */
+    public static LocalMySql start(Path home, int port, String... options) {
+        try {
+            LocalMySql created =
+                    new LocalMySql(home, Files.createTempDirectory("concordat-mysql-"), port, List.of(options));
             created.initialize();
             created.restart();
             return created;
