@@ -26,6 +26,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that reads before the first write have the isolation that the application has chosen. */
@@ -57,6 +58,12 @@ abstract class ReadIsolationContract {
     @ValueSource(strings = {"serializable", "repeatable"})
     void readOnlyTransactionLosesNoUpdate(String pool) throws Exception {
         assertOneOfTwoIncrementsFails(pool, () -> readOnly(service.local(pool)).execute(status -> balance(pool)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serializable", "repeatable"})
+    void laterLocalTransactionReportsTheConflict(String pool) throws Exception {
+        assertOneOfTwoIncrementsFails(pool, () -> balance(pool), service.local(pool));
     }
 
     @Test
@@ -144,6 +151,11 @@ abstract class ReadIsolationContract {
     }
 
     private void assertOneOfTwoIncrementsFails(String pool, Supplier<String> read) throws Exception {
+        assertOneOfTwoIncrementsFails(pool, read, TransactionOperations.withoutTransaction());
+    }
+
+    private void assertOneOfTwoIncrementsFails(String pool, Supplier<String> read, TransactionOperations writing)
+            throws Exception {
         int before = Integer.parseInt(balance("main"));
         boolean readsLock = !service.postgres
                 && !(pool.equals("repeatable") && MySqlServer.shared().isMariaDb());
@@ -156,7 +168,8 @@ abstract class ReadIsolationContract {
                 await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> !service.committed("main")
                         .contains(Integer.toString(before)));
             }
-            service.jdbc(pool).update("update item set name = ? where id = -1", Integer.toString(balance + 1));
+            writing.executeWithoutResult(status ->
+                    service.jdbc(pool).update("update item set name = ? where id = -1", Integer.toString(balance + 1)));
         });
 
         assertThat(failures)

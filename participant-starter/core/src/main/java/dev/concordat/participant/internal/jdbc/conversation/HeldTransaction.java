@@ -234,11 +234,15 @@ final class HeldTransaction {
             abort("the work that began it was rolled back", !conversationLock.hasIncomingCalls());
             return;
         }
+        Optional<SQLException> failure = transaction.openBranch().failure();
         try {
             savepoints.rollBackTo(savepoint);
         } catch (SQLException e) {
-            abort("work in it could not be undone: " + e.getMessage());
-            throw e;
+            abort("work in it could not be undone: " + failure.orElse(e).getMessage());
+            // After a conflict, MySQL has dropped all savepoints. Spring would report that instead of the conflict.
+            if (failure.isEmpty()) {
+                throw e;
+            }
         }
     }
 
