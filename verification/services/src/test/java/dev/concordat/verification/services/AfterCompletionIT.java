@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -46,6 +47,12 @@ class AfterCompletionIT {
         @GlobalTransactional(awaitCompletion = "0s")
         @Transactional
         public void runWithoutWaiting(Runnable body) {
+            body.run();
+        }
+
+        @GlobalTransactional
+        @Transactional(propagation = Propagation.SUPPORTS)
+        public void runWithSupports(Runnable body) {
             body.run();
         }
 
@@ -165,6 +172,23 @@ class AfterCompletionIT {
         service.coordinator.faults().add(Faults.Commit.ABORT);
 
         assertThatThrownBy(() -> methods.run(() -> lockAndWrite(new UnlockWithStatus())))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+
+        assertThat(observed).containsExactly("rolled back");
+    }
+
+    @Test
+    void methodWithSupportsHoldsItsLockUntilTheWriteIsVisible() {
+        methods.runWithSupports(() -> methods.runWithSupports(() -> lockAndWrite(new Unlock())));
+
+        assertThat(observed).containsExactly("others read 1");
+    }
+
+    @Test
+    void methodWithSupportsRunsNoAfterCommitIfTheCommitIsRefused() {
+        service.coordinator.faults().add(Faults.Commit.ABORT);
+
+        assertThatThrownBy(() -> methods.runWithSupports(() -> lockAndWrite(new UnlockWithStatus())))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertThat(observed).containsExactly("rolled back");

@@ -9,6 +9,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Runs directly inside the local transaction of a {@code @GlobalTransactional} method, and rolls it back if the method's
@@ -23,7 +24,8 @@ final class LocalRollbackAdvice implements MethodInterceptor {
     private record Call(
             RollbackRules rules,
             Optional<LocalTransactions.LocalTransaction> enclosing,
-            Optional<BranchScope> callerScope) {
+            Optional<BranchScope> callerScope,
+            boolean callerHasEmptyTransaction) {
 
         Optional<LocalTransactions.LocalTransaction> ownTransaction(BranchScope scope) {
             return LocalTransactions.innermost()
@@ -34,7 +36,9 @@ final class LocalRollbackAdvice implements MethodInterceptor {
     /** Passes the rules of a call to this advice. */
     static void setRules(MethodInvocation call, RollbackRules rules) {
         if (call instanceof ProxyMethodInvocation invocation) {
-            invocation.setUserAttribute(CALL, new Call(rules, LocalTransactions.innermost(), BranchScope.current()));
+            invocation.setUserAttribute(
+                    CALL,
+                    new Call(rules, LocalTransactions.innermost(), BranchScope.current(), isInEmptyTransaction()));
         }
     }
 
@@ -46,7 +50,8 @@ final class LocalRollbackAdvice implements MethodInterceptor {
                 || !(invocation.getUserAttribute(CALL) instanceof Call global)) {
             return call.proceed();
         }
-        if (!global.callerScope().equals(Optional.of(scope))) {
+        boolean initiating = !global.callerScope().equals(Optional.of(scope));
+        if (initiating) {
             scope.extension(ScopeCallbacks.class).ifPresent(callbacks -> global.ownTransaction(scope)
                     .ifPresent(callbacks::setInitiatingTransaction));
         }
@@ -59,6 +64,16 @@ final class LocalRollbackAdvice implements MethodInterceptor {
                         .ifPresent(local -> local.execution().setRollbackOnly());
             }
             throw thrown;
+        } finally {
+            if (isInEmptyTransaction() && !global.callerHasEmptyTransaction()) {
+                ScopeCallbacks.current().ifPresent(callbacks -> callbacks.takeOverAll(initiating));
+            }
         }
+    }
+
+    /** Under {@code SUPPORTS}, Spring runs synchronizations without a transaction, and reports that commit to no listener. */
+    private static boolean isInEmptyTransaction() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionSynchronizationManager.isActualTransactionActive();
     }
 }

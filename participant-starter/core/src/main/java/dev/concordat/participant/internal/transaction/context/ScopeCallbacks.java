@@ -88,11 +88,15 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     /** Passes the synchronizations of a committing local transaction that need the outcome to the {@link #current} scope. */
     public static void takeOverSynchronizations() {
-        current().ifPresent(ScopeCallbacks::takeOverAll);
+        current()
+                .ifPresent(callbacks -> callbacks.takeOverAll(LocalTransactions.innermost()
+                        .filter(local -> local.equals(callbacks.initiatingTransaction))
+                        .isPresent()));
     }
 
-    private void takeOverAll() {
-        List<TransactionSynchronization> onThread = findOnThread();
+    /** Takes over the thread's synchronizations. {@code initiating} is whether they are those of the initiating method. */
+    public void takeOverAll(boolean initiating) {
+        List<TransactionSynchronization> onThread = initiating ? findOnThread() : List.of();
         DeferredSynchronization.replace(
                 DeferredSynchronization.matching(
                         callback -> onThread.contains(callback) || SynchronizationClassifier.needsOutcome(callback)),
@@ -104,11 +108,6 @@ public final class ScopeCallbacks implements ScopeExtension {
     }
 
     private List<TransactionSynchronization> findOnThread() {
-        if (LocalTransactions.innermost()
-                .filter(local -> local.equals(initiatingTransaction))
-                .isEmpty()) {
-            return List.of();
-        }
         List<TransactionSynchronization> found =
                 DeferredSynchronization.matching(SynchronizationClassifier::completesOnThread);
         // The commit waits for open tasks, which may in turn wait for a lock that a callback releases.
