@@ -119,7 +119,7 @@ final class RecoveryVerifier {
     /** Ignores the warning about the stub participant of {@link HistoryIT}, which has no database. */
     private static boolean isClean(AuditCommand.Result result) {
         if (result.code() == 0) {
-            return !result.out().contains("\"in-doubt\"");
+            return !result.json().toString().contains("\"in-doubt\"");
         }
         if (result.code() != WARNINGS) {
             return false;
