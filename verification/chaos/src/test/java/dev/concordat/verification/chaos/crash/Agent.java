@@ -63,6 +63,8 @@ final class Agent {
     /** Returns the command prefix that attaches the agent and sets the directory of its control files. */
     List<String> prefix(Path orders) {
         // The usual -javaagent also adds a module, so that the JVM would ignore its AOT cache.
+        // Cached classes are retransformed, which can break a record (NoSuchFieldError), so put rules into other
+        // classes.
         return List.of(
                 "env",
                 "JAVA_TOOL_OPTIONS=-D%s=%s -agentlib:instrument=%s=script:%s,sys:%s"

@@ -224,7 +224,7 @@ enum CrashPoint {
         static final String APPLY = COORDINATOR + "log.Replica\nMETHOD apply";
         static final String ROUND = COORDINATOR + "dispatch.PrepareRound\nMETHOD requestVotes";
         static final String POST = COORDINATOR + "dispatch.poll.RoutingGateway\nMETHOD post";
-        static final String POLL = COORDINATOR + "dispatch.poll.OpenPolls\nMETHOD poll";
+        static final String POLL = COORDINATOR + "dispatch.poll.Channels\nMETHOD poll";
         static final String EXECUTE = PARTICIPANT + "internal.recovery.delivery.OrderExecutor\nMETHOD execute";
         static final String SNAPSHOT_FILE = COORDINATOR + "log.raft.SnapshotFiles\nMETHOD write";
         static final String PUBLISH = COORDINATOR + "log.raft.SnapshotFiles\nMETHOD publish";
