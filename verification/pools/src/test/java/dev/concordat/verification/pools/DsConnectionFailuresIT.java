@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -144,8 +145,8 @@ class DsConnectionFailuresIT {
         assertThat(RoutedDatabases.count(stock, note)).isZero();
     }
 
-    /** Runs a transaction that catches the work's refusal, while another one has the only place in the stock's database. */
-    private void assertCaughtOverloadAborts(Runnable work) {
+    /** Takes the only place in the stock's database. Returns the action that frees it, which may run repeatedly. */
+    private Runnable occupyStock() {
         CompletableFuture<Boolean> holding = new CompletableFuture<>();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         CompletableFuture<Void> holder = CompletableFuture.runAsync(() -> notes.global(() -> {
@@ -154,13 +155,19 @@ class DsConnectionFailuresIT {
             release.join();
         }));
         CompletableFuture.anyOf(holding, holder).join();
+        return () -> {
+            release.complete(true);
+            holder.join();
+        };
+    }
 
+    private void assertCaughtOverloadAborts(Runnable work) {
+        Runnable free = occupyStock();
         try {
             assertThatThrownBy(() -> notes.global(() -> assertRefusedWithoutWaiting(work)))
                     .isInstanceOf(GlobalTransactionAbortedException.class);
         } finally {
-            release.complete(true);
-            holder.join();
+            free.run();
         }
     }
 
@@ -182,9 +189,66 @@ class DsConnectionFailuresIT {
 
     @Test
     void caughtOverloadOfSpringsTransactionAborts() {
-        TransactionTemplate template = context.getBean(TransactionTemplate.class);
+        assertCaughtOverloadAborts(takeStockInSpringsTransaction("refused"));
+    }
 
-        assertCaughtOverloadAborts(
-                () -> notes.on("stock", () -> template.executeWithoutResult(status -> notes.insert("refused"))));
+    private Runnable takeStockInSpringsTransaction(String note) {
+        TransactionTemplate template = context.getBean(TransactionTemplate.class);
+        return () -> notes.on("stock", () -> template.executeWithoutResult(status -> notes.insert(note)));
+    }
+
+    /** Runs a transaction in which the work is refused once and then succeeds. */
+    private void retryAfterOverload(Runnable work, Runnable afterwards) {
+        RetryTemplate retry = new RetryTemplate(RetryPolicy.builder()
+                .includes(BranchRefusedException.class)
+                .delay(Duration.ZERO)
+                .build());
+        AtomicInteger attempts = new AtomicInteger();
+        Runnable free = occupyStock();
+        Runnable attempt = () -> {
+            if (attempts.incrementAndGet() == 1) {
+                // Ends the wait for a place at once.
+                Thread.currentThread().interrupt();
+            }
+            try {
+                work.run();
+            } finally {
+                Thread.interrupted();
+                free.run();
+            }
+        };
+        notes.global(() -> {
+            retry.invoke(attempt);
+            assertThat(attempts).hasValue(2);
+            afterwards.run();
+        });
+    }
+
+    @Test
+    void retryAfterOverloadOfDsTransactionalCommits() {
+        String note = "admitted across sources";
+
+        retryAfterOverload(() -> notes.acrossSources(takeStock(note)), () -> {});
+
+        assertThat(RoutedDatabases.count(stock, note)).isOne();
+    }
+
+    @Test
+    void retryAfterOverloadOfSpringsTransactionCommits() {
+        retryAfterOverload(takeStockInSpringsTransaction("admitted"), () -> {});
+
+        assertThat(RoutedDatabases.count(stock, "admitted")).isOne();
+    }
+
+    @Test
+    void abortUndoesTheRetryAfterOverload() {
+        IllegalStateException declined = new IllegalStateException("the payment was declined");
+
+        assertThatThrownBy(() -> retryAfterOverload(takeStockInSpringsTransaction("undone"), () -> {
+                    throw declined;
+                }))
+                .isSameAs(declined);
+
+        assertThat(RoutedDatabases.count(stock, "undone")).isZero();
     }
 }
