@@ -2,6 +2,7 @@ package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.testapp.CommitListener;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 
 /**
@@ -299,6 +303,54 @@ class ConversationIT {
         newTransaction();
         assertThat(call("/write/c", "1").statusCode()).isEqualTo(200);
         order("abort");
+    }
+
+    /** Runs a conversation whose local transaction finds no place at its begin. {@code afterwards} gets that work, and can retry it. */
+    private void afterRefusedBegin(Consumer<Runnable> afterwards) throws Exception {
+        Runnable write =
+                () -> bank.bean(TransactionTemplate.class).executeWithoutResult(status -> bank.bean(JdbcTemplate.class)
+                        .update("insert into note values ('retried')"));
+        String first = transaction;
+        call("/write/a", "1");
+        newTransaction();
+        call("/write/b", "1");
+        try {
+            bank.bean(GlobalTransactionTemplate.class)
+                    .execute(GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_REQUEST), global -> {
+                        // Ends the wait for a place at once.
+                        Thread.currentThread().interrupt();
+                        Throwable refusal = catchThrowable(write::run);
+                        Thread.interrupted();
+                        order("abort");
+                        assertThat(refusal)
+                                .isInstanceOf(BranchRefusedException.class)
+                                .hasMessageContaining("max-held");
+                        afterwards.accept(write);
+                        return true;
+                    });
+        } finally {
+            transaction = first;
+            order("abort");
+        }
+    }
+
+    @Test
+    void caughtRefusalOfABeginAborts() {
+        assertThatThrownBy(() -> afterRefusedBegin(write -> {})).isInstanceOf(GlobalTransactionAbortedException.class);
+    }
+
+    @Test
+    void abortUndoesTheRetryOfARefusedBegin() {
+        IllegalStateException declined = new IllegalStateException("the payment was declined");
+
+        assertThatThrownBy(() -> afterRefusedBegin(write -> {
+                    write.run();
+                    throw declined;
+                }))
+                .isSameAs(declined);
+
+        assertThat(bank.notes()).isEmpty();
+        await().untilAsserted(() -> assertThat(sessions()).isEmpty());
     }
 
     @Test
