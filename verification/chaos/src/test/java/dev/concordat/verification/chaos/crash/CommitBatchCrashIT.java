@@ -3,6 +3,7 @@ package dev.concordat.verification.chaos.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.support.JavaProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,19 +55,17 @@ class CommitBatchCrashIT {
     @MethodSource("rows")
     void callersAndDatabasesAgreeAfterAFailure(FailureMode mode, BatchPoint point) {
         new ScenarioSteps(fixture).awaitService();
-        JavaProcess victim = fixture.process(point.victim(), fixture.leader());
-        CrashTrigger trigger = fixture.trigger(victim);
+        JavaProcess victim = arm(mode, point);
         Map<String, Long> expected = new HashMap<>(fixture.ledgers().balances());
         AtomicBoolean stopped = new AtomicBoolean();
         Map<Integer, CompletableFuture<List<String>>> callers = new HashMap<>();
 
-        trigger.arm(point.name(), mode.action());
         for (int i = 0; i < CALLERS; i++) {
             int account = fixture.nextAccount();
             callers.put(account, ScenarioSteps.async(() -> transferUntil(stopped, account)));
         }
         try {
-            trigger.awaitReached();
+            victim = awaitFailure(victim, mode, point);
         } finally {
             stopped.set(true);
         }
@@ -84,7 +83,28 @@ class CommitBatchCrashIT {
         });
         assertThat(fixture.verifier().verifyLedgers()).isEmpty();
         assertThat(fixture.ledgers().balances()).isEqualTo(expected);
-        assertBatchOutcomes(mode, point, trigger.seen(), acknowledged);
+        assertBatchOutcomes(mode, point, fixture.trigger(victim).seen(), acknowledged);
+    }
+
+    private JavaProcess arm(FailureMode mode, BatchPoint point) {
+        JavaProcess victim = fixture.process(point.victim(), fixture.leader());
+        fixture.trigger(victim).arm(point.name(), mode.action());
+        return victim;
+    }
+
+    /** Returns the process that has failed. The load can cause an election before the first batch, so the point follows the leader. */
+    private JavaProcess awaitFailure(JavaProcess first, FailureMode mode, BatchPoint point) {
+        JavaProcess victim = first;
+        long deadline = System.nanoTime() + ScenarioSteps.LIMIT.toNanos();
+        while (!fixture.trigger(victim).wasReached() && System.nanoTime() < deadline) {
+            if (!victim.equals(fixture.process(point.victim(), fixture.leader()))
+                    && fixture.trigger(victim).cancel()) {
+                victim = arm(mode, point);
+            }
+            Sleep.millis(250);
+        }
+        fixture.trigger(victim).awaitReached();
+        return victim;
     }
 
     /** Checks the transactions of the order or response at which the process failed. */

@@ -54,6 +54,15 @@ final class CrashTrigger {
         }
     }
 
+    /** Disarms the point, and returns false if a thread has triggered it already. */
+    boolean cancel() {
+        try {
+            return Files.deleteIfExists(directory.resolve(CrashPointHelper.ARMED));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     boolean wasReached() {
         return Files.exists(directory.resolve(CrashPointHelper.REACHED));
     }
