@@ -167,7 +167,7 @@ final class Shop implements AutoCloseable {
                 .filter(entry ->
                         !unused.matcher(String.valueOf(entry.getFileName())).find())
                 .toList();
-        return ServiceJar.of(ShopApplication.class, classPath, Files.createDirectory(directory.resolve(name)));
+        return ServiceJar.of(FaultApplication.class, classPath, Files.createDirectory(directory.resolve(name)));
     }
 
     private void start(Role role, Path jar, DatabaseServer server) throws IOException {

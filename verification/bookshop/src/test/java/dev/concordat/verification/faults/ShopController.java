@@ -19,12 +19,12 @@ class ShopController {
     static final String ABORTED = "aborted: ";
     static final String UNKNOWN = "unknown: ";
 
-    private final Checkout checkout;
+    private final Purchasing purchasing;
     private final Entries entries;
     private final String relayTarget;
 
-    ShopController(Checkout checkout, Entries entries, @Value("${shop.relay-target:}") String relayTarget) {
-        this.checkout = checkout;
+    ShopController(Purchasing purchasing, Entries entries, @Value("${shop.relay-target:}") String relayTarget) {
+        this.purchasing = purchasing;
         this.entries = entries;
         this.relayTarget = relayTarget;
     }
@@ -32,7 +32,7 @@ class ShopController {
     @PostMapping("/purchases")
     public String buy(@RequestBody Purchase purchase) {
         try {
-            checkout.buy(purchase);
+            purchasing.buy(purchase);
             return COMMITTED;
         } catch (UnknownOutcomeException e) {
             return UNKNOWN + e;
@@ -53,7 +53,7 @@ class ShopController {
         if (relayTarget.isEmpty()) {
             return new ResponseEntity<>(HttpStatus.OK);
         }
-        checkout.call(relayTarget, purchase, part);
+        purchasing.call(relayTarget, purchase, part);
         return new ResponseEntity<>(HttpStatus.SERVICE_UNAVAILABLE);
     }
 }

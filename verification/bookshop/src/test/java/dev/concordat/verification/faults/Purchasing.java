@@ -4,12 +4,12 @@ import dev.concordat.participant.GlobalTransactional;
 import org.springframework.web.client.RestClient;
 
 /** The initiator's method. It ignores the bodies of the responses. */
-class Checkout {
+class Purchasing {
 
     private final Entries entries;
     private final RestClient http;
 
-    Checkout(Entries entries, RestClient.Builder builder) {
+    Purchasing(Entries entries, RestClient.Builder builder) {
         this.entries = entries;
         this.http = builder.build();
     }

@@ -21,11 +21,11 @@ import org.springframework.web.bind.annotation.RestController;
 /** The code of every service. {@code spring.main.sources} selects its {@link Entries}. */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({Checkout.class, ShopController.class, ShopApplication.Status.class})
-class ShopApplication {
+@Import({Purchasing.class, ShopController.class, FaultApplication.Status.class})
+class FaultApplication {
 
     public static void main(String[] arguments) {
-        SpringApplication.run(ShopApplication.class, arguments);
+        SpringApplication.run(FaultApplication.class, arguments);
     }
 
     /** Stands in for Actuator. */
