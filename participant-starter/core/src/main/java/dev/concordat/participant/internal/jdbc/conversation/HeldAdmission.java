@@ -6,7 +6,6 @@ import dev.concordat.participant.internal.transaction.context.KnownHolders;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,19 +25,17 @@ public final class HeldAdmission {
     private static final long MIN_SHORT_WAIT_MILLIS = 1_750;
     private static final long MAX_SHORT_WAIT_MILLIS = 2_500;
 
-    /** All services order by id, which is by age, so that concurrent calls of one transaction are admitted together. */
-    private static final Comparator<Request> ORDER =
-            Comparator.<Request>comparingInt(request -> -request.connections).thenComparing(Request::transaction);
-
     private final String instance;
     private final HeldLimits limits;
     private final HeldPlaces places;
     private final WaitCounters counters = new WaitCounters();
+    private final ShortageLog shortages = new ShortageLog();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition drained = lock.newCondition();
-    private final List<Request> queue = new ArrayList<>();
+    private final List<PlaceRequest> queue = new ArrayList<>();
     private @Nullable Long drainStart;
     private boolean drainEnded;
+    private volatile boolean used;
 
     /** One use of a transaction's place. Closing it again has no effect. */
     public interface Place extends AutoCloseable {
@@ -47,29 +44,6 @@ public final class HeldAdmission {
 
         @Override
         void close();
-    }
-
-    private final class Request {
-
-        final BranchScope scope;
-        final int connections;
-        final Condition decided = lock.newCondition();
-        boolean admitted;
-
-        Request(BranchScope scope) {
-            this.scope = scope;
-            this.connections = scope.holders().current().connections();
-        }
-
-        TransactionId transaction() {
-            return scope.transaction();
-        }
-
-        /** An initiator needs no web server for its own work, and phase two runs until the application has stopped. */
-        boolean ignoresDrain() {
-            return scope.rules().beginsDuringShutdown()
-                    && scope.branches().ownBranch().isEmpty();
-        }
     }
 
     HeldAdmission(String instance, HeldLimits limits) {
@@ -84,7 +58,7 @@ public final class HeldAdmission {
      * @throws BranchRefusedException if the instance is shutting down
      */
     public Optional<Place> tryEnter(BranchScope scope) {
-        Request request = new Request(scope);
+        PlaceRequest request = new PlaceRequest(scope, lock.newCondition());
         return locked(() -> tryAdmit(request)) ? Optional.of(placeOf(scope.transaction())) : Optional.empty();
     }
 
@@ -95,7 +69,7 @@ public final class HeldAdmission {
      * @throws BranchRefusedException if no place becomes free in time, the queue is full, or the instance is shutting down
      */
     public Place enter(BranchScope scope, boolean keepsConnection) {
-        Request request = new Request(scope);
+        PlaceRequest request = new PlaceRequest(scope, lock.newCondition());
         lock.lock();
         try {
             if (!tryAdmit(request)) {
@@ -116,31 +90,47 @@ public final class HeldAdmission {
         return half.compareTo(limit) < 0 ? half : limit;
     }
 
-    private void await(Request request, Duration maxWait) {
+    private void await(PlaceRequest request, Duration maxWait) {
         if (queue.size() >= limits.maxWaiting(request.connections)) {
-            counters.recordRejected();
-            throw full(request.scope, queue.size() + " more are waiting");
+            PlaceRequest displaced = request.findDisplaceable(queue).orElseThrow(() -> queueFull(request));
+            queue.remove(displaced);
+            displaced.decide(PlaceRequest.State.DISPLACED);
         }
         queue.add(request);
-        queue.sort(ORDER);
+        queue.sort(PlaceRequest.ORDER);
         long start = System.nanoTime();
         try {
             long remaining = maxWait.toNanos();
-            while (!request.admitted && remaining > 0) {
+            while (request.state == PlaceRequest.State.WAITING && remaining > 0) {
                 requireRunning(request);
-                remaining = request.decided.awaitNanos(remaining);
+                long left = request.decided.awaitNanos(Math.min(remaining, ShortageLog.NOTABLE_WAIT.toNanos()));
+                if (left <= 0) {
+                    shortages.warn(places, queue.size());
+                }
+                remaining = maxWait.toNanos() - (System.nanoTime() - start);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             queue.remove(request);
-            counters.recordWait(request.admitted, System.nanoTime() - start);
+            if (request.state != PlaceRequest.State.DISPLACED) {
+                counters.recordWait(request.state == PlaceRequest.State.ADMITTED, System.nanoTime() - start);
+            }
             drained.signalAll();
         }
-        if (!request.admitted) {
+        if (request.state == PlaceRequest.State.DISPLACED) {
+            throw queueFull(request);
+        }
+        if (request.state == PlaceRequest.State.WAITING) {
             long waited = Duration.ofNanos(System.nanoTime() - start).toMillis();
             throw full(request.scope, "this one has waited for " + waited + " ms");
         }
+    }
+
+    private BranchRefusedException queueFull(PlaceRequest request) {
+        counters.recordRejected();
+        shortages.warn(places, queue.size());
+        return full(request.scope, queue.size() + " more are waiting");
     }
 
     BranchRefusedException full(BranchScope scope, String detail) {
@@ -152,7 +142,7 @@ public final class HeldAdmission {
                 null);
     }
 
-    private boolean tryAdmit(Request request) {
+    private boolean tryAdmit(PlaceRequest request) {
         if (!places.contains(request.transaction())) {
             requireRunning(request);
         }
@@ -164,19 +154,19 @@ public final class HeldAdmission {
         return admitted;
     }
 
-    private boolean admit(Request request) {
+    private boolean admit(PlaceRequest request) {
         if (!places.contains(request.transaction())) {
-            if (!places.hasRoomFor(request.connections) || isRefusedByDrain(request)) {
+            if (!places.hasRoomFor(request.scope.begunBy(), request.connections) || isRefusedByDrain(request)) {
                 return false;
             }
             KnownHolders holders = request.scope.holders();
             holders.recordReserved(instance);
             boolean awaited = drainStart == null || !request.ignoresDrain();
-            places.add(request.transaction(), request.connections, awaited, () -> holders.recordReleased(instance));
+            used = true;
+            places.add(request.scope, request.connections, awaited, () -> holders.recordReleased(instance));
         }
         places.use(request.transaction());
-        request.admitted = true;
-        request.decided.signal();
+        request.decide(PlaceRequest.State.ADMITTED);
         return true;
     }
 
@@ -188,27 +178,26 @@ public final class HeldAdmission {
                     .filter(this::admit)
                     .ifPresent(queue::remove);
         }
-        for (Request request : List.copyOf(queue)) {
+        for (PlaceRequest request : List.copyOf(queue)) {
             if (admit(request)) {
                 queue.remove(request);
             }
         }
     }
 
-    private void requireRunning(Request request) {
+    private void requireRunning(PlaceRequest request) {
         if (isRefusedByDrain(request)) {
             throw BranchRefusedException.overloaded(request.transaction(), "this instance is shutting down", null);
         }
     }
 
     /** A request that was running when the shutdown began can still finish in time. */
-    private boolean isRefusedByDrain(Request request) {
+    private boolean isRefusedByDrain(PlaceRequest request) {
         if (drainStart == null || request.ignoresDrain()) {
             return false;
         }
         long drainAge = System.nanoTime() - drainStart;
-        return drainEnded
-                || request.scope.timeout().minus(request.scope.timeLeft()).toNanos() <= drainAge;
+        return drainEnded || request.scope.age().toNanos() <= drainAge;
     }
 
     private Place placeOf(TransactionId transaction) {
@@ -239,7 +228,7 @@ public final class HeldAdmission {
         long remaining = timeout.toNanos();
         try {
             drainStart = System.nanoTime();
-            while (remaining > 0 && (places.hasAwaited() || !queue.stream().allMatch(Request::ignoresDrain))) {
+            while (remaining > 0 && (places.hasAwaited() || !queue.stream().allMatch(PlaceRequest::ignoresDrain))) {
                 remaining = drained.awaitNanos(remaining);
             }
         } catch (InterruptedException e) {
@@ -270,6 +259,16 @@ public final class HeldAdmission {
     /** Returns the number of transactions that have a place. */
     public int size() {
         return locked(places::size);
+    }
+
+    /** Returns the scopes that have a place, oldest first. */
+    public List<BranchScope> scopes() {
+        return locked(places::scopes);
+    }
+
+    /** Whether any transaction has ever had a place. */
+    public boolean wasUsed() {
+        return used;
     }
 
     public int waiting() {

@@ -40,6 +40,11 @@ public record HeldLimits(int first, int second, int total, int threads) {
         return connections == 0 ? first : connections == 1 ? second : total;
     }
 
+    /** Returns how many places beyond {@link #first} are kept for methods that hold fewer than that many: two in a pool of 10. */
+    int spare() {
+        return (second - first) * 2 / 3;
+    }
+
     /** A waiting call occupies a thread, and the calls and votes that end a held transaction need one too. */
     int maxWaiting(int connections) {
         return total <= 0 ? 0 : Math.max(1, connections == 0 ? threads / 2 : threads * 5 / 8);

@@ -1,7 +1,11 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
+import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Counts the transactions that hold or have reserved a connection of one database, against its limits. Not thread-safe. */
@@ -9,16 +13,18 @@ final class HeldPlaces {
 
     private final HeldLimits limits;
     private final Map<TransactionId, Occupant> occupants = new HashMap<>();
-    private int firsts;
+    private final Map<TransactionOrigin, Integer> firstsByMethod = new HashMap<>();
 
     private static final class Occupant {
 
+        final BranchScope scope;
         final boolean first;
         final boolean awaited;
         final Runnable onLeave;
         int uses;
 
-        Occupant(boolean first, boolean awaited, Runnable onLeave) {
+        Occupant(BranchScope scope, boolean first, boolean awaited, Runnable onLeave) {
+            this.scope = scope;
             this.first = first;
             this.awaited = awaited;
             this.onLeave = onLeave;
@@ -38,13 +44,29 @@ final class HeldPlaces {
     }
 
     /** Whether a transaction that holds this many connections elsewhere may have a place. */
-    boolean hasRoomFor(int connections) {
-        return size() < limits.maxHeld(connections) || (connections == 0 && hasNoFirst() && size() < limits.second());
+    boolean hasRoomFor(TransactionOrigin method, int connections) {
+        if (size() < limits.maxHeld(connections)) {
+            return true;
+        }
+        return connections == 0 && (hasSpareFor(method) || (hasNoFirst() && size() < limits.second()));
+    }
+
+    /** A slow method takes all regular places, and must leave some to the others. */
+    private boolean hasSpareFor(TransactionOrigin method) {
+        return size() < limits.first() + limits.spare() && firstsByMethod.getOrDefault(method, 0) < limits.spare();
+    }
+
+    /** Returns the scope in which each transaction took its place, oldest transaction first. */
+    List<BranchScope> scopes() {
+        return occupants.values().stream()
+                .map(occupant -> occupant.scope)
+                .sorted(Comparator.comparing(BranchScope::transaction))
+                .toList();
     }
 
     /** Whether the reserve alone is in use. Many callers could keep it so, and no transaction could ever begin here. */
     boolean hasNoFirst() {
-        return firsts == 0 && limits.first() < limits.second();
+        return firstsByMethod.isEmpty() && limits.first() < limits.second();
     }
 
     /**
@@ -52,9 +74,11 @@ final class HeldPlaces {
      *
      * @param awaited whether a shutdown waits for it
      */
-    void add(TransactionId transaction, int connections, boolean awaited, Runnable onLeave) {
-        occupants.put(transaction, new Occupant(connections == 0, awaited, onLeave));
-        firsts += connections == 0 ? 1 : 0;
+    void add(BranchScope scope, int connections, boolean awaited, Runnable onLeave) {
+        occupants.put(scope.transaction(), new Occupant(scope, connections == 0, awaited, onLeave));
+        if (connections == 0) {
+            firstsByMethod.merge(scope.begunBy(), 1, Integer::sum);
+        }
     }
 
     void use(TransactionId transaction) {
@@ -66,7 +90,10 @@ final class HeldPlaces {
         Occupant occupant = occupant(transaction);
         if (--occupant.uses == 0) {
             occupants.remove(transaction);
-            firsts -= occupant.first ? 1 : 0;
+            if (occupant.first) {
+                firstsByMethod.computeIfPresent(
+                        occupant.scope.begunBy(), (method, count) -> count == 1 ? null : count - 1);
+            }
             occupant.onLeave.run();
         }
     }

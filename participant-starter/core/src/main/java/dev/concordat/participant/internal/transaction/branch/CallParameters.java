@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param holders the connections that the transaction holds; null if the caller does not send them
  * @param holderList the instances that hold them; null if the caller may not know all of them
  * @param method the HTTP method of the request for which the list was made; null if unknown
+ * @param origin where the transaction began
  */
 public record CallParameters(
         boolean singleTransaction,
         @Nullable Holders holders,
         @Nullable HolderList holderList,
-        @Nullable String method) {
+        @Nullable String method,
+        TransactionOrigin origin) {
 
     public static final CallParameters NONE = new CallParameters(false, null, null, null);
 
@@ -33,6 +35,15 @@ public record CallParameters(
     private static final String RULES = "rules";
     private static final String METHOD = "method";
 
+    /** Creates the parameters of a caller that does not name the origin. */
+    public CallParameters(
+            boolean singleTransaction,
+            @Nullable Holders holders,
+            @Nullable HolderList holderList,
+            @Nullable String method) {
+        this(singleTransaction, holders, holderList, method, TransactionOrigin.UNKNOWN);
+    }
+
     /** Reads a field value that {@link TransactionHeader#parse} accepts. */
     public static CallParameters parse(String value) {
         StructuredField field = new StructuredField(value);
@@ -42,7 +53,8 @@ public record CallParameters(
                 SINGLE_TRANSACTION.equals(parameters.get(RULES)),
                 Holders.from(parameters),
                 HolderList.from(parameters),
-                parameters.get(METHOD) instanceof String method ? method : null);
+                parameters.get(METHOD) instanceof String method ? method : null,
+                TransactionOrigin.from(parameters));
     }
 
     /**
@@ -52,13 +64,14 @@ public record CallParameters(
     public CallParameters forRequest(String requestMethod) {
         return method == null || method.equals(requestMethod)
                 ? this
-                : new CallParameters(singleTransaction, holders, null, null);
+                : new CallParameters(singleTransaction, holders, null, null, origin);
     }
 
     /** Returns the field value of this header with these parameters. */
     public String format(TransactionHeader header) {
         return header.format()
                 + (singleTransaction ? ";" + RULES + "=" + SINGLE_TRANSACTION : "")
+                + origin.format()
                 + (holders == null ? "" : holders.format())
                 + (method == null ? "" : ";" + METHOD + "=" + StructuredField.quote(method))
                 + (holderList == null ? "" : holderList.format());

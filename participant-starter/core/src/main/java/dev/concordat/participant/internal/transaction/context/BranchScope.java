@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.BranchClusterCheck;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
+import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -50,6 +51,7 @@ public final class BranchScope {
     private final List<ScopeExtension> extensions = new CopyOnWriteArrayList<>();
     private final ThreadOrigin origin = new ThreadOrigin(new WeakReference<>(this), null);
     private volatile ScopePolicy policy = ScopePolicy.DEFAULT;
+    private volatile TransactionOrigin begunBy = TransactionOrigin.UNKNOWN;
     private volatile boolean beganInOwnWork;
     private volatile boolean hasRead;
     private volatile @Nullable SnapshotHeader snapshot;
@@ -185,6 +187,20 @@ public final class BranchScope {
     /** Returns the time that this scope had at its start. */
     public Duration timeout() {
         return timeout;
+    }
+
+    /** Returns the time since this scope began. */
+    public Duration age() {
+        return timeout.minusNanos(nanosToDeadline());
+    }
+
+    /** Returns the service and the method that began the transaction. */
+    public TransactionOrigin begunBy() {
+        return begunBy;
+    }
+
+    public void setBegunBy(TransactionOrigin initiator) {
+        begunBy = initiator;
     }
 
     /** Adds the state of a feature, before any work runs in this scope. */

@@ -118,6 +118,7 @@ public final class IncomingCalls {
                 new TransactionRules(parameters.singleTransaction(), header.prepare()),
                 cluster);
         scope.setPolicy(policy, false);
+        scope.setBegunBy(parameters.origin());
         scope.holders().inherit(parameters.holders());
         scope.holders().inheritList(parameters.holderList());
         features.inOrder().forEach(feature -> feature.receive(header, scope));

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
+import dev.concordat.participant.internal.support.RateLimit;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,15 +10,12 @@ import org.slf4j.LoggerFactory;
 public final class RefusalLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
-    private static final long INTERVAL_MILLIS = 10_000;
 
     private final AtomicLong suppressed = new AtomicLong();
-    private final AtomicLong nextLogAt = new AtomicLong(Long.MIN_VALUE);
+    private final RateLimit rate = new RateLimit(Duration.ofSeconds(10));
 
     public void warn(RefusalResponse refusalResponse) {
-        long now = System.nanoTime() / 1_000_000;
-        long due = nextLogAt.get();
-        if ((due == Long.MIN_VALUE || now >= due) && nextLogAt.compareAndSet(due, now + INTERVAL_MILLIS)) {
+        if (rate.tryAcquire()) {
             LOG.warn(
                     "Refused work of a global transaction, status={}, sinceLastLine={}",
                     refusalResponse.status(),

@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.detection.RunningTasks;
+import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
 
 /** The {@link GlobalTransactionTemplate} implementation that completes transactions through the coordinators. */
 public final class CoordinatedTransactionTemplate implements GlobalTransactionTemplate, DisposableBean {
@@ -113,6 +115,16 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 : contextless.checkBegin();
     }
 
+    /** An unnamed callback is named after its class. The number distinguishes the lambdas of one class. */
+    private static String nameOf(RollbackRules rules) {
+        String name = rules.options().name();
+        if (name != null) {
+            return name;
+        }
+        String type = rules.code().get();
+        return ClassUtils.getShortName(type) + "#" + Integer.toHexString(type.hashCode() & 0xffff);
+    }
+
     /** The features from a position onwards, followed by the transaction itself. */
     private final class Chain implements TransactionFeature.Next {
 
@@ -150,6 +162,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         @Override
         public void configure(BranchScope scope) {
             scope.setPolicy(policy, inSubmittedTask);
+            scope.setBegunBy(
+                    new TransactionOrigin(scope.branches().participant().value(), nameOf(rules)));
         }
 
         @Override

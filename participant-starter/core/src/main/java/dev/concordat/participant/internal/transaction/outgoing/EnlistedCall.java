@@ -4,11 +4,13 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
+import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.ReceiptsHeader;
@@ -81,7 +83,8 @@ public final class EnlistedCall implements OutgoingCall {
                 scope.rules().singleTransaction(),
                 scope.holders().forCall(branch),
                 list,
-                list != null && list.serial() ? method : null);
+                list != null && list.serial() ? method : null,
+                scope.prepareMode() == PrepareMode.ON_REQUEST ? scope.begunBy() : TransactionOrigin.UNKNOWN);
     }
 
     private TransactionHeader value() {

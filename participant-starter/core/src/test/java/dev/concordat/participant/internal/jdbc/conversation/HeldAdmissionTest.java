@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Holders;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
+import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.protocol.ParticipantName;
@@ -27,8 +28,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests which transactions may hold a connection, and how the others wait. */
 @Timeout(60)
@@ -59,6 +63,68 @@ class HeldAdmissionTest {
         assertThat(fill(1)).hasSize(3);
         assertThat(fill(2)).hasSize(1);
         assertThat(fill(3)).isEmpty();
+    }
+
+    @Test
+    void slowMethodLeavesTwoPlacesToTheOthers() {
+        List<Place> slow = fill(0);
+        CompletableFuture<Place> waiting = enqueue(scope(0));
+
+        Place quick = admission.tryEnter(scopeOf("quick")).orElseThrow();
+        assertThat(admission.tryEnter(scopeOf("quick"))).isPresent();
+        CompletableFuture<Place> third = enqueue(scopeOf("other"));
+        quick.close();
+
+        assertThat(third).succeedsWithin(LONG);
+        assertThat(fill(1)).hasSize(1);
+        assertThat(fill(2)).hasSize(1);
+        slow.get(0).close();
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
+    void configuredMaximumHasNoSparePlaces() {
+        admission = new HeldAdmission("i-1", HeldLimits.of(10, 5, 200));
+        fill(0);
+
+        assertThat(admission.tryEnter(scopeOf("quick"))).isEmpty();
+    }
+
+    @Test
+    void methodsShareAFullQueueEvenly() {
+        admission = new HeldAdmission("i-1", HeldLimits.fixed(1, 8));
+        fill(0);
+        List<CompletableFuture<Place>> slow =
+                Stream.generate(() -> enqueue(scope(0))).limit(4).toList();
+
+        for (int youngest : List.of(3, 2)) {
+            CompletableFuture<Place> quick =
+                    CompletableFuture.supplyAsync(() -> admission.enter(scopeOf("quick"), false), THREADS);
+            assertThat(slow.get(youngest))
+                    .failsWithin(LONG)
+                    .withThrowableThat()
+                    .withMessageContaining("4 more are waiting");
+            assertThat(quick).isNotDone();
+        }
+
+        assertOverloaded(scopeOf("quick"), "4 more are waiting");
+        assertOverloaded(scope(0), "4 more are waiting");
+        assertThat(admission.counters().rejected()).isEqualTo(4);
+        assertThat(admission.counters().failed()).isZero();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void shortageIsLoggedOnceWithTheOldestHolders(CapturedOutput log) {
+        admission = new HeldAdmission("i-1", HeldLimits.fixed(1, 2));
+        BranchScope holder = scopeOf("Checkout.pay\nERROR");
+        admission.enter(holder, false);
+        var unused = enqueue(scope(0));
+
+        assertOverloaded(scope(0), "1 more are waiting");
+        assertOverloaded(scope(0), "1 more are waiting");
+
+        assertThat(log.getAll()).containsOnlyOnce(holder.transaction() + " (Checkout.pay?ERROR in orders, ");
     }
 
     @Test
@@ -205,6 +271,12 @@ class HeldAdmissionTest {
     private BranchScope scope(int connections) {
         BranchScope scope = ConversationFixture.initiator(nextId(), LONG);
         scope.holders().inherit(new Holders(connections, List.of()));
+        return scope;
+    }
+
+    private BranchScope scopeOf(String method) {
+        BranchScope scope = scope(0);
+        scope.setBegunBy(new TransactionOrigin("orders", method));
         return scope;
     }
 

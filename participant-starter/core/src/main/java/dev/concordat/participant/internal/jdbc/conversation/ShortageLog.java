@@ -1,0 +1,37 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.internal.support.RateLimit;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Names the oldest holders when a database's places have run out, at a limited rate. */
+final class ShortageLog {
+
+    /** A shorter wait is normal under load. */
+    static final Duration NOTABLE_WAIT = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShortageLog.class);
+    private static final int MAX_NAMED = 5;
+
+    private final RateLimit rate = new RateLimit(Duration.ofSeconds(30));
+
+    void warn(HeldPlaces places, int waiting) {
+        if (rate.tryAcquire()) {
+            LOG.warn(
+                    "Transactions wait for a connection, because others hold all places. Find out what the oldest are waiting"
+                            + " for, or raise the pool size, open={}, waiting={}, oldest={}",
+                    places.size(),
+                    waiting,
+                    places.scopes().stream()
+                            .limit(MAX_NAMED)
+                            .map(ShortageLog::describe)
+                            .toList());
+        }
+    }
+
+    private static String describe(BranchScope scope) {
+        return scope.transaction() + " (" + scope.begunBy() + ", " + scope.age().toMillis() + " ms)";
+    }
+}
