@@ -170,7 +170,7 @@ public final class ConversationFixture implements ApplicationConnection {
     }
 
     @Override
-    public SessionProfile profileBeforeHolding(TransactionId transaction, String mark) {
+    public SessionProfile profileBeforeHolding(TransactionId transaction, String mark, Duration timeLeft) {
         return profile(transaction);
     }
 

@@ -21,7 +21,8 @@ class GuardedCommitIT {
     private final JdbcFixture fixture = new JdbcFixture(database).withTables();
 
     private static boolean end(Connection connection) throws SQLException {
-        return ReadOnlyCommit.commit(connection, new PostgresDriver(connection, new PostgresRules()));
+        return ReadOnlyCommit.commit(
+                connection, new PostgresDriver(connection, new PostgresRules(), new HeldSettings()));
     }
 
     @Test
@@ -31,7 +32,7 @@ class GuardedCommitIT {
             JdbcFixture.execute(connection, "select text from note");
 
             assertThat(end(connection)).isTrue();
-            assertThat(new PostgresDriver(connection, new PostgresRules()).state())
+            assertThat(new PostgresDriver(connection, new PostgresRules(), new HeldSettings()).state())
                     .isEqualTo(DriverView.State.IDLE);
         }
     }

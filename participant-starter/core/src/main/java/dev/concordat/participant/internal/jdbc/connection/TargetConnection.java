@@ -13,6 +13,7 @@ import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -173,11 +174,12 @@ final class TargetConnection implements ApplicationConnection {
     }
 
     @Override
-    public SessionProfile profileBeforeHolding(TransactionId transaction, String mark) throws SQLException {
+    public SessionProfile profileBeforeHolding(TransactionId transaction, String mark, Duration timeLeft)
+            throws SQLException {
         return profile(transaction, () -> {
             DriverView driver = guard.driver();
             marked = driver.state() == DriverView.State.IDLE ? driver : null;
-            return driver.profileBeforeHolding(current(), transaction, mark);
+            return driver.profileBeforeHolding(current(), transaction, mark, timeLeft);
         });
     }
 

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
+import java.time.Duration;
 
 /**
  * The connection that the application acquired for a local transaction, which a held transaction may take over or
@@ -21,7 +22,7 @@ public interface ApplicationConnection {
     SessionProfile profile(TransactionId transaction) throws SQLException;
 
     /** Like {@link #profile}, for work that is about to begin a held transaction. May begin that with this mark already. */
-    SessionProfile profileBeforeHolding(TransactionId transaction, String mark) throws SQLException;
+    SessionProfile profileBeforeHolding(TransactionId transaction, String mark, Duration timeLeft) throws SQLException;
 
     /** Returns the isolation level that the application has asked for; zero if it accepts the default. */
     int requestedIsolation();

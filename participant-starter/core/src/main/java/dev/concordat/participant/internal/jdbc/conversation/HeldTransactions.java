@@ -164,7 +164,7 @@ public final class HeldTransactions implements AutoCloseable {
         }
         SessionProfile profile = holds(scope.transaction()) || hasEnded(scope.transaction())
                 ? applicationConnection.profile(scope.transaction())
-                : applicationConnection.profileBeforeHolding(scope.transaction(), sessionMark);
+                : applicationConnection.profileBeforeHolding(scope.transaction(), sessionMark, scope.timeLeft());
         HeldWork.Kind kind = kindOf(applicationConnection);
         while (true) {
             HeldTransaction held;

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,4 +26,13 @@ public interface ConversationSql {
 
     /** Cancels the statement that another thread is running in the transaction. */
     void cancel(Connection connection) throws SQLException;
+
+    /**
+     * Returns how long the server lets a held transaction be idle. Its holder ends it first, unless that is frozen or lost. The
+     * limit starts anew with each statement, so it ends the transaction within twice its timeout. PostgreSQL accepts 24 days.
+     */
+    static Duration idleTimeout(Duration timeLeft) {
+        return Duration.ofSeconds(
+                Math.min(timeLeft.toSeconds() + 2, Duration.ofDays(24).toSeconds()));
+    }
 }

@@ -4,6 +4,7 @@ import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Optional;
 
 /** One database session, as far as its driver knows it. Only methods that take a connection may query the server. */
@@ -50,8 +51,8 @@ public interface DriverView {
      * Like {@link #profile}, for a connection whose transaction is about to be held. Where that needs no further round trip, it
      * also begins the transaction with the mark of {@link OpenBranch#beginHeld}.
      */
-    default SessionProfile profileBeforeHolding(Connection connection, TransactionId transaction, String mark)
-            throws SQLException {
+    default SessionProfile profileBeforeHolding(
+            Connection connection, TransactionId transaction, String mark, Duration timeLeft) throws SQLException {
         return profile(connection);
     }
 

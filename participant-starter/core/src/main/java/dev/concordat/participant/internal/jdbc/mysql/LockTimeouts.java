@@ -19,7 +19,7 @@ final class LockTimeouts {
             + "if(@@session.%1$s = @@global.%1$s, least(@@global.%1$s, %2$d), @@session.%1$s) as unsigned)";
 
     /** Keeps a value that the application has set since. */
-    private static final String RESET = "session %1$s = cast("
+    static final String RESET = "session %1$s = cast("
             + "if(@@session.%1$s = %2$d, coalesce(@concordat_%1$s, @@global.%1$s), @@session.%1$s) as unsigned)";
 
     private LockTimeouts() {}

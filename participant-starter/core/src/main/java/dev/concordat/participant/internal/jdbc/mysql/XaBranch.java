@@ -88,6 +88,7 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public void beginHeld(Connection connection, String mark, int ordinal) throws SQLException {
+        xa.limitIdleTime(ConversationSql.idleTimeout(start.timeLeft()));
         begin(connection, List.of(conversation.mark(mark, ordinal)));
     }
 

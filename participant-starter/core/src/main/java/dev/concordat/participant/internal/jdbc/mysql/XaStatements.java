@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,13 +26,22 @@ final class XaStatements {
 
     private final boolean mariaDb;
     private final String xid;
+    private final List<String> afterStart = new ArrayList<>();
     private final List<String> afterEnd;
 
     /** {@code afterEnd} is sent with the statement that ends the transaction, and must be empty on MySQL. */
     XaStatements(boolean mariaDb, Xid xid, List<String> afterEnd) {
-        this.afterEnd = afterEnd;
+        this.afterEnd = new ArrayList<>(afterEnd);
         this.mariaDb = mariaDb;
         this.xid = xid.sql();
+    }
+
+    /** Makes a server that can do so end the transaction after this idle time. Call it before {@link #start}. */
+    void limitIdleTime(Duration limit) {
+        if (mariaDb) {
+            afterStart.add(IdleTimeouts.set(limit.toSeconds()));
+            afterEnd.add(IdleTimeouts.reset(limit.toSeconds()));
+        }
     }
 
     /** Starts the transaction after the given SET statements, and runs the writes to the fence table in it. */
@@ -39,6 +49,7 @@ final class XaStatements {
         List<String> statements = new ArrayList<>(settings);
         statements.add("xa start " + xid);
         if (mariaDb) {
+            statements.addAll(afterStart);
             statements.addAll(writes);
             MySqlDatabase.execute(connection, statements.size() == 1 ? statements.get(0) : compound(statements));
             return;

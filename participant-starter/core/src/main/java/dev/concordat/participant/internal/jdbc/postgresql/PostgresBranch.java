@@ -7,7 +7,6 @@ import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
-import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
@@ -39,6 +38,7 @@ final class PostgresBranch implements OpenBranch {
     private final StatementWait statementWait;
     private final String defaultLockTimeout;
     private final boolean writable;
+    private final Duration timeLeftAtStart;
     private final Set<String> queries = new HashSet<>();
     private boolean written;
     private boolean mayNotify;
@@ -56,6 +56,7 @@ final class PostgresBranch implements OpenBranch {
 
     PostgresBranch(BranchStart start, FunctionEffects functions, LockWaitWatchdog watchdog, PostgresPrepare prepare) {
         this.key = start.key();
+        this.timeLeftAtStart = start.timeLeft();
         this.driver = (PostgresDriver) start.driver();
         this.functions = functions;
         this.watchdog = watchdog;
@@ -76,13 +77,10 @@ final class PostgresBranch implements OpenBranch {
     @Override
     public void begin(Connection connection) {}
 
-    /** The query for the session's profile has usually set the mark. */
     @Override
     public void beginHeld(Connection connection, String mark, int ordinal) throws SQLException {
         keepAdvisoryLocks();
-        if (!PostgresConversation.sessionName(key.transaction(), mark).equals(driver.setting("application_name"))) {
-            Sql.execute(connection, PostgresConversation.markSql(key.transaction(), mark));
-        }
+        driver.markHeld(connection, key.transaction(), mark, timeLeftAtStart);
     }
 
     @Override

@@ -34,10 +34,6 @@ final class PostgresConversation implements ConversationSql {
         return prefix(transaction) + mark;
     }
 
-    static String markSql(TransactionId transaction, String mark) {
-        return "set local application_name = '" + sessionName(transaction, mark) + "'";
-    }
-
     @Override
     public String savepoint(String name, boolean replaces, @Nullable String readOnlySavepoint, boolean readOnly) {
         return (replaces ? "release savepoint " + name + "; " : "")

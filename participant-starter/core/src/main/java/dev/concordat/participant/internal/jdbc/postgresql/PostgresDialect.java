@@ -21,6 +21,7 @@ public final class PostgresDialect implements Dialect {
 
     private final PostgresMetadata metadata = new PostgresMetadata();
     private final PostgresRules rules = new PostgresRules();
+    private final HeldSettings heldSettings = new HeldSettings();
 
     @Override
     public String products() {
@@ -49,12 +50,12 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public DriverView driver(Connection connection) throws SQLException {
-        return new PostgresDriver(connection, rules);
+        return new PostgresDriver(connection, rules, heldSettings);
     }
 
     @Override
     public @Nullable Connection physical(Connection connection) throws SQLException {
-        return new PostgresDriver(connection, rules).physical();
+        return new PostgresDriver(connection, rules, heldSettings).physical();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -33,8 +34,10 @@ final class PostgresDriver implements DriverView {
 
     private final @Nullable Connection physical;
     private final PostgresRules rules;
+    private final HeldSettings heldSettings;
 
-    PostgresDriver(Connection connection, PostgresRules rules) throws SQLException {
+    PostgresDriver(Connection connection, PostgresRules rules, HeldSettings heldSettings) throws SQLException {
+        this.heldSettings = heldSettings;
         this.physical = find(connection);
         this.rules = rules;
     }
@@ -72,20 +75,40 @@ final class PostgresDriver implements DriverView {
 
     /** The query gets a transaction of its own, because it would fix the snapshot and the isolation level of the next one. */
     @Override
-    public SessionProfile profileBeforeHolding(Connection connection, TransactionId transaction, String mark)
-            throws SQLException {
+    public SessionProfile profileBeforeHolding(
+            Connection connection, TransactionId transaction, String mark, Duration timeLeft) throws SQLException {
         if (physical == null || state() != State.IDLE || physical.getAutoCommit() || physical.isReadOnly()) {
             return profile(connection);
         }
-        String sql = "begin; " + PROFILE + "; commit and chain; " + PostgresConversation.markSql(transaction, mark);
+        HeldSettings.Batch settings = heldSettings.batch(transaction, mark, timeLeft);
+        String sql = "begin; " + PROFILE + ", pg_catalog.current_setting('" + HeldSettings.IDLE_TIMEOUT
+                + "'); commit and chain; " + settings.sql();
         // Otherwise the driver would add its own BEGIN, and a savepoint if it has the option autosave.
         return BorrowedConnection.inAutoCommit(physical, () -> {
             try (Statement statement = physical.createStatement()) {
                 statement.execute(sql);
                 statement.getMoreResults();
-                return readProfile(statement.getResultSet());
+                ResultSet row = statement.getResultSet();
+                SessionProfile profile = readProfile(row);
+                settings.correct(statement, row.getString(4));
+                return profile;
             }
         });
+    }
+
+    /** Applies the {@link HeldSettings}, unless {@link #profileBeforeHolding} has done so. */
+    void markHeld(Connection connection, TransactionId transaction, String mark, Duration timeLeft)
+            throws SQLException {
+        if (PostgresConversation.sessionName(transaction, mark).equals(setting("application_name"))) {
+            return;
+        }
+        HeldSettings.Batch settings = heldSettings.batch(transaction, mark, timeLeft);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("show " + HeldSettings.IDLE_TIMEOUT + "; " + settings.sql());
+            ResultSet row = statement.getResultSet();
+            row.next();
+            settings.correct(statement, row.getString(1));
+        }
     }
 
     /** {@code setSchema} replaces the whole search path, of which {@code getSchema} returns one entry. */

@@ -19,8 +19,8 @@ class PostgresReadOnlySessionTest {
 
     private final ScriptedDatabase server = new ScriptedDatabase("app");
     private final Connection connection = server.getConnection();
-    private final PostgresReadOnlySession session =
-            new PostgresReadOnlySession(connection, new PostgresDriver(connection, new PostgresRules()));
+    private final PostgresReadOnlySession session = new PostgresReadOnlySession(
+            connection, new PostgresDriver(connection, new PostgresRules(), new HeldSettings()));
 
     PostgresReadOnlySessionTest() throws SQLException {}
 
@@ -69,7 +69,7 @@ class PostgresReadOnlySessionTest {
         Statement statement = mock();
         when(other.createStatement()).thenReturn(statement);
         PostgresReadOnlySession unseen =
-                new PostgresReadOnlySession(other, new PostgresDriver(other, new PostgresRules()));
+                new PostgresReadOnlySession(other, new PostgresDriver(other, new PostgresRules(), new HeldSettings()));
 
         unseen.enable();
         unseen.enable();
