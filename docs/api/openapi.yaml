@@ -1365,10 +1365,10 @@ paths:
     get:
       tags:
       - Transactions
-      summary: List transactions that have prepared branches and no decision
-      description: "Those that participants inquired about at this node in the last\
-        \ 30 seconds, oldest first, at most 500. Each node has its own list. status\
-        \ is unknown, active or lost."
+      summary: "List transactions that are open or prepared, and have no decision"
+      description: "Those that participants inquired about or reported at this node\
+        \ in the last 30 seconds, oldest first, at most 500. Each node has its own\
+        \ list. status is unknown, active or lost."
       operationId: undecided
       responses:
         "200":
@@ -1377,6 +1377,28 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/UndecidedList"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+    post:
+      tags:
+      - Transactions
+      summary: Report the open transactions of an instance
+      description: "Replaces the instance's previous report at this node. It is only\
+        \ shown to operators, and not stored."
+      operationId: reportOpen
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/OpenReport"
+        required: true
+      responses:
+        "204":
+          description: received
         default:
           description: a problem; its type ends in the slug
           content:
@@ -1777,6 +1799,30 @@ components:
             $ref: "#/components/schemas/DeadlockView"
         receipt:
           type: string
+    OpenReport:
+      type: object
+      properties:
+        participant:
+          type: string
+        instance:
+          type: string
+        transactions:
+          type: array
+          items:
+            $ref: "#/components/schemas/OpenTransaction"
+    OpenTransaction:
+      type: object
+      properties:
+        transaction:
+          type: string
+        initiator:
+          type: string
+        name:
+          type: string
+        holders:
+          type: array
+          items:
+            type: string
     BeginRequest:
       type: object
       properties:
@@ -2161,6 +2207,14 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UndecidedBranch"
+        initiator:
+          type: string
+        name:
+          type: string
+        holders:
+          type: array
+          items:
+            type: string
     Page:
       type: object
       properties:

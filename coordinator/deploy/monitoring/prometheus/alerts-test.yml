@@ -445,3 +445,24 @@ tests:
             exp_annotations:
               summary: 'bank-a has had a message unpublished for 10m 0s'
               runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#messages-are-not-published
+  - name: ConcordatConversationsWaiting is raised by refusals and long waits, but not by many short ones
+    interval: 5s
+    input_series:
+      - {series: 'concordat_conversation_waits_total{job="concordat-service",instance="refusing",outcome="queue-full"}', values: '0+1x60'}
+      - {series: 'concordat_conversation_wait_time_seconds_total{job="concordat-service",instance="refusing"}', values: '0+0x60'}
+      - {series: 'concordat_conversation_waits_total{job="concordat-service",instance="slow",outcome="admitted"}', values: '0+2x60'}
+      - {series: 'concordat_conversation_wait_time_seconds_total{job="concordat-service",instance="slow"}', values: '0+9x60'}
+      - {series: 'concordat_conversation_waits_total{job="concordat-service",instance="busy",outcome="admitted"}', values: '0+500x60'}
+      - {series: 'concordat_conversation_wait_time_seconds_total{job="concordat-service",instance="busy"}', values: '0+50x60'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatConversationsWaiting
+        exp_alerts:
+          - exp_labels: {job: concordat-service, instance: refusing, severity: warning}
+            exp_annotations:
+              summary: 'Transactions at refusing wait for a connection, because others hold all places'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#transactions-wait-for-a-connection
+          - exp_labels: {job: concordat-service, instance: slow, severity: warning}
+            exp_annotations:
+              summary: 'Transactions at slow wait for a connection, because others hold all places'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#transactions-wait-for-a-connection

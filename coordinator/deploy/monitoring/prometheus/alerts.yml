@@ -150,6 +150,18 @@ groups:
           summary: '{{ $value }} slots for prepared transactions are taken on the database server of {{ $labels.instance }}'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#prepared-slots-run-short
 
+      - alert: ConcordatConversationsWaiting
+        # Short waits are normal under load: this needs a refusal, or a mean wait of over a second.
+        expr: >-
+          sum without (outcome) (increase(concordat_conversation_waits_total{outcome!="admitted"}[2m])) > 0
+          or increase(concordat_conversation_wait_time_seconds_total[2m])
+          > sum without (outcome) (increase(concordat_conversation_waits_total[2m]))
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: 'Transactions at {{ $labels.instance }} wait for a connection, because others hold all places'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#transactions-wait-for-a-connection
+
       - alert: ConcordatPreparedTransactionOld
         expr: concordat_prepared_oldest_age_seconds > 300
         for: 1m

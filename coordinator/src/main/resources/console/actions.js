@@ -1,4 +1,4 @@
-/** Operator actions on a transaction: retrying, which is always possible, and resolving a branch where that is safe. */
+/** Operator actions on a transaction: retrying, aborting before the decision, and resolving a branch where that is safe. */
 
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
@@ -64,6 +64,25 @@ export const retryButton = (ids, text = 'Retry now', kind = '') => forOperators(
  */
 export const resolveButton = (transaction, branch, text, done = () => {}) => forOperators(html`
   <button @click=${async () => (await resolve(transaction, branch)) && done()}>${text}</button>`)
+
+export const abortButton = open => forOperators(html`<button @click=${() => abort(open)}>Abort …</button>`)
+
+async function abort({ transaction, name }) {
+  const confirmed = await ask(close => html`<form @submit=${event => { event.preventDefault(); close(true) }}>
+    <h2 id="dialog-title" tabindex="-1">Abort this transaction?</h2>
+    <blockquote>${name ?? nothing} <code>${transaction}</code></blockquote>
+    <p>Its work is rolled back, and an initiator that is still running fails.</p>
+    <div class="buttons">
+      <button type="button" @click=${() => close(false)}>Cancel</button>
+      <button type="submit" class="danger">Yes, abort it</button>
+    </div>
+  </form>`)
+  if (confirmed) {
+    await api.abort(transaction).then(
+      () => toast('Aborted. Running instances release their locks within seconds.'),
+      problem => toast(problem.message, 'bad'))
+  }
+}
 
 /** Ignores further clicks while the work runs, without removing the focus from the button. */
 async function busy(button, work) {

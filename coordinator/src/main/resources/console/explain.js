@@ -151,7 +151,7 @@ function ended(transaction) {
   const hasCancelledSteps = transaction.branches.some(branch => isToBeCancelled(transaction, branch))
   const ending = transaction.status === 'committed'
     ? quiet(hasCancelledSteps ? 'It is committed. Its steps without a vote are cancelled.' : 'It is committed everywhere.', 'Nothing to do.')
-    : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, `Nothing to do here: ${transaction.saga ? 'its steps are cancelled' : 'none of its work took effect'}. Its initiator can do the work again.`)
+    : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, `Nothing to do here: ${transaction.saga ? 'its steps are cancelled' : 'none of its work took effect'}. Its initiator can do the work again.${transaction.saga ? '' : ' An instance that is frozen or unreachable may still hold its locks.'}`)
   const words = transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
   return { ...ending, meaning: [words && `Detail: “${words}”.`, told].filter(Boolean).join(' ') }
 }

@@ -7,10 +7,11 @@ import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
 import { live, now } from '../live.js'
 import { cure, errorInWords, isAbandoned, resolvable } from '../explain.js'
-import { ago, list, plural, since } from '../format.js'
+import { ago, plural, since } from '../format.js'
 import { empty, forOperators, icon, loading, onlyOperators, state, table, transactionLink } from '../ui.js'
 import { resolveButton, retryButton } from '../actions.js'
 import { deeds } from '../deeds.js'
+import { undecided } from '../undecided.js'
 
 const COLUMNS = [
   { title: 'Transaction', cell: debt => transactionLink(debt.transaction, debt.name) },
@@ -65,25 +66,6 @@ function group(debtor, participants) {
     </section>`
 }
 
-const UNDECIDED = [
-  { title: 'Transaction', cell: one => html`<code>${one.transaction}</code>` },
-  { title: 'Prepared at', cell: one => list([...new Set(one.branches.map(branch => branch.participant ?? 'an unnamed participant'))]) },
-  { title: 'Began', cell: one => ago(one.createdAt) },
-  { title: 'Command', cell: one => html`<code>java -jar concordat-coordinator.jar ${one.status === 'lost' ? 'lost --database=…' : `abort ${one.transaction}`} --coordinator=${location.origin}</code>` },
-]
-
-/** Prepared branches that participants inquire about at this node, and whose transactions have no decision. */
-const undecided = ({ transactions, branches, items }) => html`
-  <section class="group">
-    <header><div>
-      <h2>${icon('triangle', 'warn')} ${plural(branches, 'prepared branch is', 'prepared branches are')} waiting for a decision</h2>
-      <p><strong>Next:</strong> Check whether the initiator is still running. If it is not, abort the transaction to release
-        its locks before it times out. An abort never undoes a commit.</p>
-    </div></header>
-    ${table('Undecided transactions', UNDECIDED, items, one => one.transaction)}
-    ${transactions > items.length ? html`<p class="muted">and ${plural(transactions - items.length, 'more transaction')}.</p>` : nothing}
-  </section>`
-
 const ABANDONED = [
   { title: 'Saga', cell: saga => transactionLink(saga.transaction, saga.name) },
   { title: 'Began or resumed', cell: saga => ago(saga.since) },
@@ -124,8 +106,8 @@ export default ({ paint }) => {
           ${stuck.debtors.map(debtor => group(debtor, participants))}
           ${stuck.moreDebtors ? html`<p>and ${plural(stuck.moreDebtors, 'more participant')}.</p>` : nothing}
           ${stuck.transactions + stuck.undecided + stuck.inquired.transactions + sagas.length === 0 ? empty('Nothing is stuck', 'Every decision has been executed, or is being delivered. Stuck transactions appear here automatically.') : nothing}
-          ${live.pulse?.leader && live.pulse.leader !== live.pulse.node ? html`<p class="muted">Each node lists only the undecided branches that
-            participants inquire about there. Most inquire at the leader, ${live.pulse.leader}. The <code>status</code> command checks all nodes.</p>` : nothing}
+          ${live.pulse?.leader && live.pulse.leader !== live.pulse.node ? html`<p class="muted">A node lists a branch whose initiator has stopped only if its participant
+            reports it or inquires there. Most inquire at the leader, ${live.pulse.leader}. The <code>status</code> command checks all nodes.</p>` : nothing}
           ${done.view()}`}`
     },
   }

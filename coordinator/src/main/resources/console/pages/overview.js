@@ -24,14 +24,14 @@ function verdict() {
     return html`
       <section class="verdict alarm">${icon('triangle')}<div>
         <h2>${plural(stuck.inquired.transactions, 'transaction is', 'transactions are')} waiting for a decision</h2>
-        <p>Prepared branches hold their locks meanwhile. The oldest transaction began ${since(stuck.inquired.items[0].createdAt)} ago.</p></div>
+        <p>Their rows stay locked meanwhile. The oldest transaction began ${since(stuck.inquired.items[0].createdAt)} ago.</p></div>
         <a class="button primary" href="/console/in-doubt">See what to do</a></section>`
   }
   if (stuck.transactions === 0) {
     return html`
       <section class="verdict calm">${icon('check')}<div>
         <h2>Nothing is stuck</h2>
-        <p>${pulse.committing + pulse.aborting === 0 ? 'Every decision has been executed everywhere.' : `${plural(pulse.committing + pulse.aborting, 'decision')} being delivered.`}</p></div></section>`
+        <p>${pulse.committing + pulse.aborting === 0 ? 'No decision is waiting to be delivered.' : `${plural(pulse.committing + pulse.aborting, 'decision')} being delivered.`}</p></div></section>`
   }
   const who = stuck.debtors.map(debtor => debtor.participant)
   return html`

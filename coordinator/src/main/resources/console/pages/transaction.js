@@ -8,6 +8,7 @@ import { at, duration, local, since } from '../format.js'
 import { failure, forOperators, icon, loading, onlyOperators, state, status, table, toast } from '../ui.js'
 import { resolveButton, retryButton } from '../actions.js'
 import { eventInWords, timeline } from '../timeline.js'
+import { undecided } from '../undecided.js'
 
 const TONES = { calm: 'check', warning: 'triangle', alarm: 'triangle' }
 
@@ -36,6 +37,7 @@ export default ({ paint, argument: id }) => {
   let shown = null
   let problem = null
   let participants
+  let open = []
 
   const columns = () => [
     { title: 'Branch', cell: branch => html`<code>${branch.branch}</code>` },
@@ -93,6 +95,8 @@ export default ({ paint, argument: id }) => {
     } catch (failed) {
       problem = failed
     }
+    const mayBeOpen = problem ? problem.slug === 'transaction-unknown' : shown.status === 'active'
+    open = mayBeOpen ? (await api.undecided().catch(() => open)).filter(one => one.transaction === id) : []
     paint()
   }
 
@@ -115,7 +119,7 @@ export default ({ paint, argument: id }) => {
       <h1>${shown?.name ?? 'Transaction'} ${shown ? status(shown) : nothing}</h1>
       <p class="id"><code>${id}</code> <button class="link" @click=${() => copy(id)}>Copy</button>
         ${traceUrl() ? html`<a href=${traceUrl()} target="_blank" rel="noreferrer">Trace</a>` : nothing}</p>
-      ${problem ? failure(problem) : nothing}
+      ${open.length ? undecided({ transactions: 1, items: open }) : problem ? failure(problem) : nothing}
       ${shown ? details() : problem ? nothing : loading()}`,
   }
 

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
         name = "abort",
         description = {
-            "abort undecided transactions, so that their prepared branches release their locks",
+            "abort undecided transactions, so that their branches release their locks",
             "Never undoes a commit, and may be repeated. An initiator that is still running fails when it tries to commit."
         })
 final class AbortCommand implements ShellCommand {

@@ -37,10 +37,16 @@ final class Advice {
     }
 
     private static String describeCompleted(TransactionView view) {
-        return view.status().equals("committed")
-                        && view.branches().stream().anyMatch(branch -> Steps.isToBeCancelled(view, branch))
+        if (view.status().equals("aborted")) {
+            // An abort need not list every branch, and any instance of a participant may acknowledge it.
+            return view.saga() != null
+                    ? "It is aborted, and its steps are cancelled."
+                    : "It is aborted, so none of its work takes effect.\n"
+                            + "An instance that is frozen or unreachable may still hold its locks.";
+        }
+        return view.branches().stream().anyMatch(branch -> Steps.isToBeCancelled(view, branch))
                 ? "It is committed. Its steps without a vote are cancelled."
-                : "It is " + view.status() + " everywhere.";
+                : "It is committed everywhere.";
     }
 
     static List<NextStep> of(TransactionView view, Instant now) {

@@ -36,7 +36,19 @@ final class DoctorCommand implements ShellCommand {
                     ParticipantBacklog.of(session.transactions().undelivered().views());
             List<ClusterFinding> backlogFindings = ClusterChecks.checkBacklogs(backlogs, now);
             findings.addAll(backlogFindings);
-            ClusterChecks.checkParticipants(participants(session), backlogs, now).stream()
+            JsonNode participants = session.coordinators()
+                    .get("v1/participants", "participants")
+                    .result()
+                    .path("participants");
+            findings.addAll(SilentInstances.findings(participants, now));
+            ClusterChecks.checkParticipants(
+                            participants
+                                    .valueStream()
+                                    .map(DoctorCommand::participant)
+                                    .toList(),
+                            backlogs,
+                            now)
+                    .stream()
                     .filter(clusterFinding -> backlogFindings.stream()
                             .noneMatch(other -> other.subject().equals(clusterFinding.subject())))
                     .forEach(findings::add);
@@ -54,15 +66,6 @@ final class DoctorCommand implements ShellCommand {
                         + NextStep.of(AUDIT_HINT, "audit", "--database=jdbc:postgresql://HOST:PORT/NAME")
                                 .text(session.invocation()));
         return verdict;
-    }
-
-    private static List<ParticipantReading> participants(Session session) {
-        var response = session.coordinators().get("v1/participants", "participants");
-        return response.result()
-                .path("participants")
-                .valueStream()
-                .map(DoctorCommand::participant)
-                .toList();
     }
 
     private static ParticipantReading participant(JsonNode node) {

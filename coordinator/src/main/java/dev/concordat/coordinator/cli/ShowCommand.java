@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
@@ -23,9 +24,34 @@ final class ShowCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        TransactionView view = TransactionLookup.find(session, TransactionLookup.parseId(id));
-        session.print(view, () -> TransactionText.of(view, session.now(), session.invocation()));
+        TransactionId transaction = TransactionLookup.parseId(id);
+        CoordinatorResponse response = session.transactions().transaction(transaction);
+        if (response.isProblem()) {
+            UndecidedTransactions.Transaction open = findOpen(session, transaction, response)
+                    .orElseThrow(() -> TransactionLookup.notFoundFailure(session, transaction, response));
+            session.print(open, () -> TransactionText.ofOpen(open, session.now(), session.invocation()));
+        } else {
+            TransactionView view = TransactionReader.view(response.body());
+            session.print(view, () -> text(session, view));
+        }
         return Verdict.CLEAN;
+    }
+
+    /** The log has no record of an open transaction, unless it has taken locks or is a saga. */
+    private static Optional<UndecidedTransactions.Transaction> findOpen(
+            Session session, TransactionId transaction, CoordinatorResponse problem) {
+        return problem.slug().equals("transaction-unknown")
+                ? UndecidedTransactions.find(session.coordinators(), transaction)
+                : Optional.empty();
+    }
+
+    private static String text(Session session, TransactionView view) {
+        Optional<UndecidedTransactions.Transaction> open = view.status().equals("active")
+                ? UndecidedTransactions.find(session.coordinators(), TransactionId.parse(view.transaction()))
+                : Optional.empty();
+        return TransactionText.of(view, session.now(), session.invocation())
+                + open.map(found -> "\nIt is open: " + found.describe(session.now()) + ".\n")
+                        .orElse("");
     }
 
     /** Several clusters have a record only of an abort because of a branch under the wrong cluster. The JSON output is the first. */
@@ -37,11 +63,17 @@ final class ShowCommand implements ShellCommand {
         List<JsonNode> documents = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         responses.values().forEach((cluster, response) -> {
-            if (!response.isProblem()) {
+            Session owner = sessions.of(cluster);
+            if (response.isProblem()) {
+                findOpen(owner, transaction, response).ifPresent(open -> {
+                    documents.add(Session.withClusterField(cluster, open));
+                    text.append("cluster " + cluster + "\n"
+                            + TransactionText.ofOpen(open, owner.now(), owner.invocation()));
+                });
+            } else {
                 TransactionView view = TransactionReader.view(response.body());
-                Session owner = sessions.of(cluster);
                 documents.add(Session.withClusterField(cluster, view));
-                text.append("cluster " + cluster + "\n" + TransactionText.of(view, owner.now(), owner.invocation()));
+                text.append("cluster " + cluster + "\n" + text(owner, view));
             }
         });
         if (documents.isEmpty()) {

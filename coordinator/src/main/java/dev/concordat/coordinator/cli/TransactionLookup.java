@@ -60,7 +60,7 @@ final class TransactionLookup {
             case "transaction-unknown" ->
                 new ClientFailure(
                         "No coordinator knows the transaction " + id,
-                        "It was never decided: if a branch of it is prepared, it is aborted when it times out, or now by"
+                        "It was never decided: if it has a branch, it is aborted when it times out, or now by"
                                 + " the command abort. If it is of another cluster, name that by --coordinator");
             case "outcome-forgotten" -> forgottenFailure(session, id);
             default -> response.failure();

@@ -9,6 +9,7 @@ import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Formats one transaction as human-readable text. */
@@ -38,6 +39,16 @@ final class TransactionText {
                 .append(timeline(view, now))
                 .append(NextStep.formatAll(Advice.of(view, now), invocation))
                 .toString();
+    }
+
+    /** Formats a transaction that only its services have reported. */
+    static String ofOpen(UndecidedTransactions.Transaction open, Instant now, Invocation invocation) {
+        NextStep abort = NextStep.of(
+                "Its initiator decides, or it times out. To release its locks now, which fails a running initiator:",
+                "abort",
+                open.transaction());
+        return "transaction " + open.transaction() + "  OPEN\nNothing is decided yet.\n" + open.describe(now) + "\n"
+                + NextStep.formatAll(List.of(abort), invocation);
     }
 
     private static String branches(TransactionView view, Instant now) {

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.coordinator.cli.client.ProbeResponse;
 import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The transactions that have prepared branches and no decision, merged from all nodes: each node knows only the inquiries that it
+ * The transactions that hold locks and have no decision, merged from all nodes: each node knows only the inquiries that it
  * received itself.
  *
  * @param transactions oldest first
@@ -35,7 +37,34 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
      *
      * @param status {@code unknown}, {@code active} or {@code lost}
      */
-    record Transaction(String transaction, String status, Instant createdAt, List<BranchRef> branches) {
+    record Transaction(
+            String transaction,
+            String status,
+            Instant createdAt,
+            List<BranchRef> branches,
+            @Nullable String initiator,
+            @Nullable String name,
+            List<String> holders) {
+
+        String begunBy() {
+            return name == null
+                    ? "an unknown method"
+                    : Printable.of(name + (initiator == null ? "" : " in " + initiator));
+        }
+
+        /** Names the holders, and the other participants that inquire. */
+        String heldAt() {
+            Stream<String> others = branches.stream()
+                    .map(BranchRef::participant)
+                    .filter(participant -> holders.stream().noneMatch(holder -> holder.startsWith(participant + "/")));
+            String all =
+                    Stream.concat(holders.stream(), others).distinct().sorted().collect(Collectors.joining(", "));
+            return all.isEmpty() ? "no known instance" : Printable.of(all);
+        }
+
+        String describe(Instant now) {
+            return "begun by " + begunBy() + " " + Ages.since(createdAt, now) + " ago, held at " + heldAt();
+        }
 
         boolean isLost() {
             return status.equals("lost");
@@ -47,6 +76,11 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                     status,
                     createdAt,
                     Stream.concat(branches.stream(), other.branches.stream())
+                            .distinct()
+                            .toList(),
+                    name == null ? other.initiator : initiator,
+                    name == null ? other.name : name,
+                    Stream.concat(holders.stream(), other.holders.stream())
                             .distinct()
                             .toList());
         }
@@ -95,7 +129,17 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                         .map(branch -> new BranchRef(
                                 branch.path("branch").asString(""),
                                 branch.path("participant").asString("unnamed")))
-                        .toList());
+                        .toList(),
+                item.path("initiator").stringValue(null),
+                item.path("name").stringValue(null),
+                item.path("holders").valueStream().map(JsonNode::asString).toList());
+    }
+
+    /** Returns the transaction if any node lists it, and a restore cannot have lost its decision. */
+    static Optional<Transaction> find(ClusterClient clusterClient, TransactionId id) {
+        return read(clusterClient, ClusterSurvey.of(clusterClient, false)).transactions.stream()
+                .filter(entry -> entry.transaction().equals(id.value()) && !entry.isLost())
+                .findFirst();
     }
 
     List<ClusterFinding> findings(Instant now) {
@@ -130,27 +174,33 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
     }
 
     private static String summary(List<Transaction> entries, Instant now) {
-        List<BranchRef> branches =
-                entries.stream().flatMap(entry -> entry.branches().stream()).toList();
-        return ClusterChecks.pluralize(entries.size(), "transaction") + " without a decision, with locks held by "
-                + ClusterChecks.pluralize(branches.size(), "prepared branch") + " at " + participants(branches)
-                + ". The oldest began " + Ages.since(entries.getFirst().createdAt(), now) + " ago.";
-    }
-
-    private static String participants(List<BranchRef> branches) {
-        return branches.stream().map(BranchRef::participant).distinct().sorted().collect(Collectors.joining(", "));
+        String inquirers = entries.stream()
+                .flatMap(entry -> entry.branches().stream())
+                .map(BranchRef::participant)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return ClusterChecks.pluralize(entries.size(), "transaction") + " without a decision"
+                + (inquirers.isEmpty() ? "" : ", with branches at " + inquirers)
+                + (entries.size() > MAX_SHOWN ? ". The oldest: " : ": ")
+                + entries.stream()
+                        .limit(MAX_SHOWN)
+                        .map(entry -> entry.transaction() + ", " + entry.describe(now))
+                        .collect(Collectors.joining("; "))
+                + ".";
     }
 
     /** The oldest transactions as a table; empty if there are none. */
     String table(Instant now) {
-        Table table = new Table("undecided", ">branches", ">age", "prepared at");
+        Table table = new Table("undecided", ">branches", ">age", "held at", "begun by");
         transactions.stream()
                 .limit(MAX_SHOWN)
                 .forEach(entry -> table.addRow(
                         entry.transaction(),
                         entry.branches().size(),
                         Ages.since(entry.createdAt(), now),
-                        participants(entry.branches())));
+                        entry.heldAt(),
+                        entry.begunBy()));
         return transactions.isEmpty() ? "" : table.toString();
     }
 

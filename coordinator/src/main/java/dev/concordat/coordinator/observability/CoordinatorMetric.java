@@ -48,7 +48,7 @@ public enum CoordinatorMetric implements MeterDocumentation {
     UNDECIDED(
             "concordat.branches.undecided",
             Meter.Type.GAUGE,
-            "Prepared branches that participants inquire about at this node while their transaction has no decision"),
+            "Open or prepared branches that participants inquire about at this node while their transaction has no decision"),
     OLDEST_UNDECIDED(
             "concordat.branches.undecided.oldest.age",
             Meter.Type.GAUGE,

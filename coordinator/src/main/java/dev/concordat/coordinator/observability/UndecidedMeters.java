@@ -18,7 +18,7 @@ final class UndecidedMeters {
     }
 
     private static double oldestSeconds(UndecidedBranches undecided, InstantSource clock) {
-        return undecided.list(1).items().stream()
+        return undecided.oldestInquired().stream()
                 .mapToDouble(oldest ->
                         Math.max(0, clock.millis() - oldest.createdAt().toEpochMilli()) / 1000.0)
                 .findFirst()

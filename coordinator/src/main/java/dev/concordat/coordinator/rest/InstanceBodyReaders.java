@@ -12,6 +12,9 @@ import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PollRequest;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.DisplayNames;
+import dev.concordat.protocol.internal.OpenReport;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Reads the bodies that instances send about themselves: leases and polls. */
+/** Reads the bodies that instances send about themselves: leases, polls and reports of open transactions. */
 @Component
 final class InstanceBodyReaders implements BodyReaders {
 
@@ -31,7 +34,13 @@ final class InstanceBodyReaders implements BodyReaders {
 
     @Override
     public Map<Class<?>, Function<JsonFields, ?>> all() {
-        return Map.of(LeaseRequest.class, InstanceBodyReaders::lease, PollRequest.class, InstanceBodyReaders::poll);
+        return Map.of(
+                LeaseRequest.class,
+                InstanceBodyReaders::lease,
+                PollRequest.class,
+                InstanceBodyReaders::poll,
+                OpenReport.class,
+                InstanceBodyReaders::report);
     }
 
     private static LeaseRequest lease(JsonFields fields) {
@@ -80,6 +89,25 @@ final class InstanceBodyReaders implements BodyReaders {
                 fields.rawText("branch"),
                 fields.rawText("result"),
                 fields.optionalRawText("detail"));
+    }
+
+    private static OpenReport report(JsonFields fields) {
+        List<OpenReport.OpenTransaction> open = fields.list("transactions", InstanceBodyReaders::openTransaction);
+        requireAtMost(OpenReport.MAX_TRANSACTIONS, "transactions", open);
+        return new OpenReport(
+                fields.value("participant", ParticipantName::new).value(),
+                fields.value("instance", Identifiers::parseInstance),
+                open);
+    }
+
+    private static OpenReport.OpenTransaction openTransaction(JsonFields fields) {
+        List<String> holders = fields.values("holders", DisplayNames::of);
+        requireAtMost(OpenReport.MAX_HOLDERS, "holders", holders);
+        return new OpenReport.OpenTransaction(
+                fields.value("transaction", TransactionId::parse).value(),
+                fields.optionalValue("initiator", DisplayNames::of),
+                fields.optionalValue("name", DisplayNames::of),
+                holders);
     }
 
     private static <T> @Nullable List<T> requireAtMost(int limit, String field, @Nullable List<T> items) {

@@ -2,11 +2,13 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.OpenReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,14 +17,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the prepared branches whose inquiries this node answered with {@code pending}. They hold locks, and the log has no trace of
- * them if their initiator died before it requested a decision.
+ * Tracks the branches whose inquiries this node answered with {@code pending}, and the transactions that instances report as
+ * open. They hold locks, and the log has no trace of them until their initiator requests a decision.
  *
  * <p>The data is local to this node, bounded, and for operators only: no decision depends on it, and participants restore it after
  * a restart by inquiring again. Thread-safe.
@@ -41,6 +44,7 @@ public final class UndecidedBranches {
     private final Supplier<CoordinatorState> state;
     private final InstantSource clock;
     private final Map<Key, Instant> lastInquiries = new HashMap<>();
+    private final OpenReports reports = new OpenReports();
 
     private record Key(
             TransactionId transaction,
@@ -48,7 +52,7 @@ public final class UndecidedBranches {
             @Nullable ParticipantName participant) {}
 
     /**
-     * The undecided transactions that participants inquire about.
+     * The undecided transactions that participants inquire about or report.
      *
      * @param transactions how many there are
      * @param branches how many branches they have
@@ -57,14 +61,23 @@ public final class UndecidedBranches {
     public record UndecidedList(int transactions, int branches, List<UndecidedTransaction> items) {}
 
     /**
-     * A transaction with prepared branches and no decision.
+     * A transaction without a decision.
      *
      * @param status {@code unknown} (not in the log), {@code active} (begun), or {@code lost} (a restore may have lost its decision)
+     * @param initiator the service that began it, if an instance has reported that
+     * @param name its name, which defaults to that of its method, likewise
+     * @param holders the instances that hold it open, each as {@code participant/instance}
      */
     public record UndecidedTransaction(
-            String transaction, String status, Instant createdAt, List<UndecidedBranch> branches) {}
+            String transaction,
+            String status,
+            Instant createdAt,
+            List<UndecidedBranch> branches,
+            @Nullable String initiator,
+            @Nullable String name,
+            List<String> holders) {}
 
-    /** A prepared branch. The participant is absent if the inquiry did not name it. */
+    /** A branch that is open or prepared. The participant is absent if the inquiry did not name it. */
     public record UndecidedBranch(String branch, @Nullable String participant) {}
 
     /**
@@ -94,6 +107,11 @@ public final class UndecidedBranches {
         }
     }
 
+    /** Records the open transactions of one instance, in place of its previous report. */
+    public synchronized void record(OpenReport report) {
+        reports.record(report, clock.instant());
+    }
+
     /** A step holds no locks, and is expected to wait for as long as its saga runs. */
     private boolean isStep(Key key) {
         GlobalTransaction transaction = state.get().table().find(key.transaction());
@@ -109,13 +127,30 @@ public final class UndecidedBranches {
         keys.forEach(key -> byTransaction
                 .computeIfAbsent(key.transaction(), id -> new ArrayList<>())
                 .add(key));
+        Map<TransactionId, List<OpenReport.OpenTransaction>> open = reported();
+        open.keySet().stream()
+                .filter(id -> !(applied.table().find(id) instanceof Decided))
+                .forEach(id -> byTransaction.putIfAbsent(id, List.of()));
         return new UndecidedList(
                 byTransaction.size(),
                 keys.size(),
                 byTransaction.entrySet().stream()
                         .limit(limit)
-                        .map(entry -> view(applied, entry.getKey(), entry.getValue()))
+                        .map(entry -> view(
+                                applied,
+                                entry.getKey(),
+                                entry.getValue(),
+                                open.getOrDefault(entry.getKey(), List.of())))
                         .toList());
+    }
+
+    /** Returns the oldest transaction that a participant inquires about. */
+    public Optional<TransactionId> oldestInquired() {
+        return current(state.get()).stream().map(Key::transaction).min(Comparator.naturalOrder());
+    }
+
+    private synchronized Map<TransactionId, List<OpenReport.OpenTransaction>> reported() {
+        return reports.byTransaction(clock.instant());
     }
 
     private synchronized List<Key> current(CoordinatorState applied) {
@@ -131,7 +166,10 @@ public final class UndecidedBranches {
                 .removeIf(key -> applied.outcomeOf(key.transaction(), key.branch(), null) != Outcome.PENDING);
     }
 
-    private static UndecidedTransaction view(CoordinatorState applied, TransactionId id, List<Key> keys) {
+    private static UndecidedTransaction view(
+            CoordinatorState applied, TransactionId id, List<Key> keys, List<OpenReport.OpenTransaction> reported) {
+        Optional<OpenReport.OpenTransaction> named =
+                reported.stream().filter(open -> open.name() != null).findFirst();
         String absent = applied.isLost(id) ? "lost" : "unknown";
         return new UndecidedTransaction(
                 id.value(),
@@ -144,6 +182,14 @@ public final class UndecidedBranches {
                                 key.participant() == null
                                         ? null
                                         : key.participant().value()))
+                        .toList(),
+                named.map(OpenReport.OpenTransaction::initiator).orElse(null),
+                named.map(OpenReport.OpenTransaction::name).orElse(null),
+                reported.stream()
+                        .flatMap(open -> open.holders().stream())
+                        .distinct()
+                        .sorted()
+                        .limit(OpenReport.MAX_HOLDERS)
                         .toList());
     }
 }

@@ -178,6 +178,37 @@ class ConsoleTest {
     }
 
     @Test
+    void openTransactionIsShownAsTextAndCanBeAborted() throws IOException {
+        String id = node.newId().value();
+        String name = "<img src=x onerror=alert(1)>" + "W".repeat(72);
+        try (View view = browser.open(OPERATOR, device("phone"))) {
+            Page page = view.page();
+            for (String path : List.of("/console/transactions/" + id, "/console/in-doubt")) {
+                call("POST", "/v1/undecided", """
+                {"participant":"orders","instance":"o1","transactions":[
+                  {"transaction":"%s","initiator":"orders","name":"%s","holders":["orders/o1","stock/s2"]}]}
+                """.formatted(id, name));
+                page.navigate(node.base() + path);
+                page.evaluate(axe());
+
+                Locator row = page.getByRole(AriaRole.ROW, named(id));
+                assertThat(row).containsText(name);
+                assertThat(row).containsText("orders/o1 and stock/s2");
+                assertThat(page.locator("main img")).hasCount(0);
+                assertThat((Integer) page.evaluate("document.documentElement.scrollWidth - innerWidth"))
+                        .isNotPositive();
+                assertThat((List<?>) page.evaluate(FINDINGS)).isEmpty();
+            }
+
+            page.getByRole(AriaRole.ROW, named(id)).getByRole(AriaRole.BUTTON).click();
+            page.getByRole(AriaRole.BUTTON, named("Yes, abort it")).click();
+
+            assertThat(page.locator("main")).not().containsText(name);
+            assertThat(call("GET", "/v1/transactions/" + id, "").text("status")).isEqualTo("aborted");
+        }
+    }
+
+    @Test
     void suspendedSagaDiffersFromOneWhoseRequestHasDied() {
         String id = call("POST", "/v1/sagas", "{\"timeout\":\"1h\"}").text("transaction");
         call("POST", "/v1/sagas/" + id + "/suspend", "{\"turn\":0}");

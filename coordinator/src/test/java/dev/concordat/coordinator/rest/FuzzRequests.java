@@ -78,6 +78,10 @@ final class FuzzRequests {
             new Operation("GET", "/v1/lock", null),
             new Operation("GET", "/v1/participants", null),
             new Operation("GET", "/v1/undecided", null),
+            new Operation(
+                    "POST",
+                    "/v1/undecided",
+                    "{\"participant\":\"bank-a\",\"instance\":\"s\",\"transactions\":[{\"transaction\":\"01ARZ3NDEKTSV4RRFFQ69G5FAV\",\"name\":\"pay\",\"holders\":[\"bank-a/s\"]}]}"),
             new Operation("GET", "/v1/deadlocks", null),
             new Operation("POST", "/v1/cuts", "{\"participants\":[\"bank-a\"],\"timeout\":\"PT1S\"}"),
             new Operation("DELETE", "/v1/cuts/{cut}", null),

@@ -258,6 +258,26 @@ class OperatorShellTest {
     }
 
     @Test
+    void openTransactionIsShownWithItsMethodAndHolders() {
+        String id = node.newId().value();
+        node.post("/v1/undecided", """
+                {"participant":"orders","instance":"o1","transactions":[
+                  {"transaction":"%s","initiator":"orders","name":"%s","holders":["orders/o1","stock/s2"]}]}
+                """.formatted(id, "Checkout.pay"));
+
+        for (CommandResult result : List.of(run("show", id), run("doctor"), run("status"))) {
+            assertThat(result.out().replaceAll("\\s+", " "))
+                    .containsPattern("begun by Checkout.pay in orders \\d+ s ago, held at orders/o1, stock/s2")
+                    .contains(" abort " + id)
+                    .doesNotContain("prepared");
+        }
+
+        assertThat(run("abort", id).code()).isZero();
+        assertThat(run("doctor").out()).doesNotContain(id);
+        assertThat(run("show", id).out()).contains("may still hold its locks").doesNotContain("everywhere");
+    }
+
+    @Test
     void abortLeavesACommittedTransactionAndContinuesWithTheOthers() throws IOException {
         try (Bank bank = new Bank("west", "done")) {
             String committed = bank.commit();

@@ -8,6 +8,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.OpenReport;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -76,5 +77,41 @@ class UndecidedBranchesTest {
         respond(Outcome.PENDING, List.of(inquiry(0, "2")));
 
         assertThat(undecided.list(0).branches()).isEqualTo(1);
+    }
+
+    @Test
+    void mergesReportsUntilTheirInstancesReplaceOrStopThem() {
+        String id = inquiry(1, "1").transaction().value();
+        undecided.record(new OpenReport(
+                "west", "w", List.of(new OpenReport.OpenTransaction(id, null, null, List.of("west/w")))));
+        undecided.record(new OpenReport(
+                "east", "e", List.of(new OpenReport.OpenTransaction(id, "east", "pay", List.of("east/e", "west/w")))));
+
+        assertThat(undecided.list(2).items())
+                .containsExactly(new UndecidedTransaction(
+                        id, "unknown", START.plusMillis(1), List.of(), "east", "pay", List.of("east/e", "west/w")));
+        assertThat(undecided.oldestInquired()).isEmpty();
+
+        undecided.record(new OpenReport("east", "e", List.of()));
+        assertThat(undecided.list(2).items().getFirst().holders()).containsExactly("west/w");
+
+        now = now.plus(UndecidedBranches.RETENTION).plusSeconds(1);
+        assertThat(undecided.list(2).items()).isEmpty();
+    }
+
+    @Test
+    void reportsAreBounded() {
+        for (int instance = 0; instance <= UndecidedBranches.CAPACITY / OpenReport.MAX_TRANSACTIONS; instance++) {
+            int first = instance * OpenReport.MAX_TRANSACTIONS;
+            undecided.record(new OpenReport(
+                    "east",
+                    "i" + instance,
+                    IntStream.range(first, first + OpenReport.MAX_TRANSACTIONS)
+                            .mapToObj(number -> new OpenReport.OpenTransaction(
+                                    inquiry(number, "1").transaction().value(), null, null, List.of()))
+                            .toList()));
+        }
+
+        assertThat(undecided.list(0).transactions()).isEqualTo(UndecidedBranches.CAPACITY);
     }
 }

@@ -48,7 +48,8 @@ class ConcordatHealthIndicatorTest {
         when(registry.admission()).thenReturn(admission);
         when(registry.entries()).thenReturn(List.of(members));
         return Objects.requireNonNull(
-                new ConcordatHealthIndicator(new ParticipantHealth(registry, () -> null, Map::of)).health(true));
+                new ConcordatHealthIndicator(new ParticipantHealth(registry, () -> null, Map::of, Map::of))
+                        .health(true));
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.feature.idempotency.IdempotentTransact
 import dev.concordat.participant.internal.feature.idempotency.KeysWithoutDatabase;
 import dev.concordat.participant.internal.feature.listeners.ListenerFeature;
 import dev.concordat.participant.internal.feature.lock.LockFeature;
+import dev.concordat.participant.internal.feature.monitoring.RunningTransactions;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.feature.saga.Sagas;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotReader;
@@ -64,7 +65,8 @@ import org.springframework.util.function.SingletonSupplier;
     ClustersConfiguration.class,
     SnapshotConfiguration.class,
     IdempotencyConfiguration.class,
-    ListenersConfiguration.class
+    ListenersConfiguration.class,
+    MonitoringConfiguration.class
 })
 class ConcordatAutoConfiguration {
 
@@ -110,14 +112,16 @@ class ConcordatAutoConfiguration {
             Identity identity,
             TransactionLocks locks,
             ListenerFeature listeners,
-            OnePhaseCommits onePhase) {
+            OnePhaseCommits onePhase,
+            RunningTransactions running) {
         return TransactionFeatures.of(
                 snapshots,
                 Objects.requireNonNullElseGet(keys.getIfAvailable(), KeysWithoutDatabase::new),
                 new Sagas(clusters, identity.participant(), locks),
                 new LockFeature(locks),
                 listeners,
-                onePhase);
+                onePhase,
+                running);
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.feature.monitoring.SiblingCheck;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
@@ -19,7 +20,11 @@ class HealthCheckAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ParticipantHealth concordatParticipantHealth(
-            DataSourceRegistry dataSources, ParticipantLifecycle lifecycle, ClusterRecovery recovery) {
-        return new ParticipantHealth(dataSources, lifecycle::delivery, recovery::describeClusters);
+            DataSourceRegistry dataSources,
+            ParticipantLifecycle lifecycle,
+            ClusterRecovery recovery,
+            SiblingCheck siblings) {
+        return new ParticipantHealth(
+                dataSources, lifecycle::delivery, recovery::describeClusters, siblings::unreachable);
     }
 }

@@ -166,6 +166,13 @@ public final class CoordinatorTransport {
         var unused = threads.call(() -> send(method, path, null, budget));
     }
 
+    /** Posts once to each node on other threads, and ignores the results. */
+    void broadcast(String path, String body, Duration timeout) {
+        for (Endpoint node : nodeList.get()) {
+            var unused = attempt(request("POST", path, body, Map.of(), node, timeout), Duration.ZERO);
+        }
+    }
+
     /** Posts a request with additional headers. */
     RequestResult post(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
         return send(

@@ -4,12 +4,14 @@ import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.DatabaseRef;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Presents the databases of a {@link DataSourceRegistry} to the participant's lifecycle. */
@@ -41,6 +43,17 @@ public final class RegisteredDatabases implements LocalDatabases {
     @Override
     public void setDraining(boolean draining) {
         registry.entries().forEach(entry -> entry.database().setDraining(draining));
+    }
+
+    @Override
+    public Stream<BranchScope> heldScopes() {
+        return registry.entries().stream().flatMap(entry -> entry.held().admission().scopes().stream());
+    }
+
+    @Override
+    public boolean hasHeldAny() {
+        return registry.entries().stream()
+                .anyMatch(entry -> entry.held().admission().wasUsed());
     }
 
     @Override

@@ -1,10 +1,12 @@
 package dev.concordat.participant.internal.recovery.lifecycle;
 
 import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.DatabaseRef;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The JDBC databases of this instance, as far as its lifecycle and its lease concern them. */
@@ -31,6 +33,16 @@ public interface LocalDatabases {
 
     /** Whether a branch of the transaction that this instance has prepared is still prepared. It may query the databases. */
     default boolean hasPrepared(TransactionId transaction) {
+        return false;
+    }
+
+    /** Returns the scopes of the conversations that hold or have reserved a connection. */
+    default Stream<BranchScope> heldScopes() {
+        return Stream.empty();
+    }
+
+    /** Whether this instance has held any conversation since its start. */
+    default boolean hasHeldAny() {
         return false;
     }
 }

@@ -26,12 +26,15 @@ public final class ParticipantHealth {
     private final DataSourceRegistry dataSources;
     private final Supplier<@Nullable OrderDelivery> delivery;
     private final Supplier<Map<String, String>> clusters;
+    private final Supplier<Map<String, String>> unreachableInstances;
 
     /** {@code clusters} describes the coordinator clusters by their ids; it is empty for a service that has only one. */
     public ParticipantHealth(
             DataSourceRegistry dataSources,
             Supplier<@Nullable OrderDelivery> delivery,
-            Supplier<Map<String, String>> clusters) {
+            Supplier<Map<String, String>> clusters,
+            Supplier<Map<String, String>> unreachableInstances) {
+        this.unreachableInstances = unreachableInstances;
         this.clusters = clusters;
         this.dataSources = dataSources;
         this.delivery = delivery;
@@ -57,6 +60,11 @@ public final class ParticipantHealth {
         Map<String, String> states = clusters.get();
         if (!states.isEmpty()) {
             report.put("clusters", states);
+        }
+        Map<String, String> unreachable = unreachableInstances.get();
+        if (!unreachable.isEmpty()) {
+            // No finding, because every instance would be down although most calls succeed.
+            report.put("unreachableInstances", unreachable);
         }
         if (!findings.isEmpty()) {
             report.put("findings", findings);

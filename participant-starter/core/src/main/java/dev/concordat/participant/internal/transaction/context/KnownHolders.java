@@ -94,11 +94,18 @@ public final class KnownHolders {
         if (callers == null || registry.calls().mayHaveUnknownHolders()) {
             return null;
         }
-        Set<String> all = new LinkedHashSet<>(callers.holders());
+        List<String> all = instances();
+        return all.size() > HolderList.MAX_SIZE ? null : new HolderList(all, callers.serial() && alone);
+    }
+
+    /** Returns the instances that are known to hold the transaction, each as {@link HolderList#entry}. There may be more. */
+    public List<String> instances() {
+        HolderList callers = inheritedList;
+        Set<String> all = new LinkedHashSet<>(callers == null ? List.of() : callers.holders());
         registry.heldBranches()
                 .forEach(branch -> all.add(HolderList.entry(branch.participant(), String.valueOf(branch.instance()))));
         reserved.forEach(
                 instance -> all.add(HolderList.entry(registry.participant().value(), instance)));
-        return all.size() > HolderList.MAX_SIZE ? null : new HolderList(List.copyOf(all), callers.serial() && alone);
+        return List.copyOf(all);
     }
 }

@@ -1,0 +1,59 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.participant.internal.feature.monitoring.Monitoring;
+import dev.concordat.participant.internal.feature.monitoring.OpenTransactionReporter;
+import dev.concordat.participant.internal.feature.monitoring.RunningTransactions;
+import dev.concordat.participant.internal.feature.monitoring.SiblingCheck;
+import dev.concordat.participant.internal.recovery.lifecycle.Identity;
+import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures the reports of slow transactions, and the check of the other instances. */
+@Configuration(proxyBeanMethods = false)
+class MonitoringConfiguration {
+
+    private static final Duration LOOKUP_BUDGET = Duration.ofSeconds(2);
+
+    @Bean
+    RunningTransactions concordatRunningTransactions() {
+        return new RunningTransactions();
+    }
+
+    /** A service without the setting also forwards calls, once a caller has requested a conversation. */
+    @Bean
+    SiblingCheck concordatSiblingCheck(
+            Identity identity, Clusters clusters, ScopePolicy policy, ObjectProvider<LocalDatabases> provider) {
+        LocalDatabases databases = provider.getIfAvailable(() -> LocalDatabases.NONE);
+        return new SiblingCheck(
+                identity,
+                () -> !databases.isEmpty() && (policy.singleTransaction() || databases.hasHeldAny())
+                        ? clusters.anyAvailable()
+                                .client()
+                                .participants()
+                                .registrations(identity.participant(), LOOKUP_BUDGET)
+                        : List.of());
+    }
+
+    @Bean
+    Monitoring concordatMonitoring(
+            Identity identity,
+            Clusters clusters,
+            RunningTransactions running,
+            SiblingCheck siblings,
+            ConcordatProperties properties,
+            ObjectProvider<LocalDatabases> provider) {
+        LocalDatabases databases = provider.getIfAvailable(() -> LocalDatabases.NONE);
+        return new Monitoring(
+                new OpenTransactionReporter(
+                        identity, clusters, () -> Stream.concat(running.scopes(), databases.heldScopes())),
+                siblings,
+                properties.participant().leaseInterval());
+    }
+}
