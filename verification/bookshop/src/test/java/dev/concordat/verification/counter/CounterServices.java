@@ -53,9 +53,7 @@ final class CounterServices implements AutoCloseable {
     /** Uses the starter of a release. */
     CounterServices(Release release) {
         List<Path> entries = new ArrayList<>(release.starter());
-        classPath()
-                .filter(entry -> entry.endsWith("test-classes") || isThirdParty(entry))
-                .forEach(entries::add);
+        classPath().filter(Release::isShared).forEach(entries::add);
         this.jar = ServiceJar.of(CounterApplication.class, entries, directory);
     }
 
@@ -102,11 +100,6 @@ final class CounterServices implements AutoCloseable {
     private static Stream<Path> classPath() {
         return ServiceJar.classPath().stream().filter(entry -> !UNUSED.matcher(String.valueOf(entry.getFileName()))
                 .find());
-    }
-
-    private static boolean isThirdParty(Path entry) {
-        return Files.isRegularFile(entry)
-                && !String.valueOf(entry.getFileName()).startsWith("concordat-");
     }
 
     private static Path temporaryDirectory() {

@@ -51,6 +51,13 @@ public record Release(Path directory) {
         return STARTER.stream().map(this::kept).filter(Files::exists).toList();
     }
 
+    /** Whether a service with a released starter also uses this entry of the tests' class path. */
+    public static boolean isShared(Path entry) {
+        return entry.endsWith("test-classes")
+                || (Files.isRegularFile(entry)
+                        && !String.valueOf(entry.getFileName()).startsWith("concordat-"));
+    }
+
     private Path kept(String jar) {
         return directory.resolve(Path.of(jar).getFileName());
     }

@@ -40,7 +40,7 @@ class ReleasedVersionsIT {
     private static final String SINGLE_CLUSTER_RELEASE = "0.2";
 
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "0.5").split(","));
+        return Stream.of(System.getProperty("releases", "0.6").split(","));
     }
 
     @ParameterizedTest

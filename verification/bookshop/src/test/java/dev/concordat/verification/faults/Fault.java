@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** A fault of the instance that holds a service's branches, or of its database server. */
-enum Fault {
+public enum Fault {
     KILL_INSTANCE,
     FREEZE_INSTANCE,
     KILL_DATABASE,
@@ -31,7 +31,7 @@ enum Fault {
         });
     }
 
-    static void whileFrozen(JavaProcess process, Runnable action) {
+    public static void whileFrozen(JavaProcess process, Runnable action) {
         run(() -> signal("STOP", process.pid()), action, () -> signal("CONT", process.pid()));
     }
 
