@@ -20,7 +20,10 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
@@ -52,7 +55,7 @@ final class OutcomeController {
         List<BranchInquiry> inquiries = request.inquiries().stream()
                 .map(inquiry -> inquiry(inquiry, http))
                 .toList();
-        List<Outcome> outcomes = coordinator.outcomes(inquiries);
+        List<Outcome> outcomes = outcomesOf(inquiries);
         List<BranchOutcome> results = new ArrayList<>();
         for (int i = 0; i < inquiries.size(); i++) {
             BranchInquiry current = inquiries.get(i);
@@ -69,6 +72,24 @@ final class OutcomeController {
         return new OutcomesResponse(results);
     }
 
+    /** Any caller of a service can choose an id, so one from the future must not keep the others from their outcomes. */
+    private List<Outcome> outcomesOf(List<BranchInquiry> inquiries) {
+        Set<TransactionId> future = inquiries.stream()
+                .map(BranchInquiry::transaction)
+                .filter(identifiers::isFuture)
+                .collect(Collectors.toSet());
+        List<BranchInquiry> others = inquiries.stream()
+                .filter(inquiry -> !future.contains(inquiry.transaction()))
+                .toList();
+        if (others.isEmpty()) {
+            future.forEach(identifiers::requireNotFuture);
+        }
+        Iterator<Outcome> outcomes = coordinator.outcomes(others).iterator();
+        return inquiries.stream()
+                .map(inquiry -> future.contains(inquiry.transaction()) ? Outcome.PENDING : outcomes.next())
+                .toList();
+    }
+
     /** The applied state is at least as recent as the inquiry's read, and a resolution is never forgotten. */
     private boolean isResolved(BranchInquiry inquiry) {
         GlobalTransaction transaction = coordinator.applied().table().find(inquiry.transaction());
@@ -81,7 +102,7 @@ final class OutcomeController {
     private BranchInquiry inquiry(Inquiry inquiry, HttpServletRequest http) {
         ParticipantName participant = inquiry.participant() == null ? null : new ParticipantName(inquiry.participant());
         return new BranchInquiry(
-                identifiers.requireNotFuture(TransactionId.parse(inquiry.transaction())),
+                TransactionId.parse(inquiry.transaction()),
                 new BranchId(inquiry.branch()),
                 Boolean.TRUE.equals(inquiry.expired()),
                 Requesters.participant(http, participant));

@@ -278,6 +278,19 @@ class OperatorShellTest {
     }
 
     @Test
+    void abortReachesAParticipantThatAlsoInquiresAboutAnIdFromTheFuture() {
+        String id = node.newId().value();
+        run("abort", id);
+
+        JsonNode response = node.post("/v1/outcomes", """
+                {"inquiries":[{"transaction":"7ZZZZZZZZZZZZZZZZZZZZZZZZZ","branch":"1","expired":true},
+                  {"transaction":"%s","branch":"1"}]}
+                """.formatted(id)).json();
+
+        assertThat(response.findValuesAsString("outcome")).containsExactly("pending", "abort");
+    }
+
+    @Test
     void abortLeavesACommittedTransactionAndContinuesWithTheOthers() throws IOException {
         try (Bank bank = new Bank("west", "done")) {
             String committed = bank.commit();

@@ -34,13 +34,17 @@ public final class Identifiers {
 
     /** Returns the id, after checking that its timestamp is not too far in the future. */
     public TransactionId requireNotFuture(TransactionId id) {
-        if (id.createdAtMillis() > clock.millis() + Limits.MAX_AHEAD.toMillis()) {
+        if (isFuture(id)) {
             throw Problem.ID_FROM_THE_FUTURE
                     .because("The timestamp in the transaction id is more than 5 minutes ahead of this node's clock:"
                             + " synchronize the clocks and generate a new id.")
                     .withTransaction(id);
         }
         return id;
+    }
+
+    public boolean isFuture(TransactionId id) {
+        return id.createdAtMillis() > clock.millis() + Limits.MAX_AHEAD.toMillis();
     }
 
     public BranchId branch(String text) {

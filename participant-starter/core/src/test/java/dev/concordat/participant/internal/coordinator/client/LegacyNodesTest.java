@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
 import java.net.URI;
@@ -93,5 +94,22 @@ class LegacyNodesTest {
         assertThat(older.contains(node)).isTrue();
         now.incrementAndGet();
         assertThat(older.contains(node)).isFalse();
+    }
+
+    @Test
+    void idFromTheFutureDoesNotKeepOtherBranchesFromTheirOutcomes() {
+        String future = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
+        coordinator.respondWith(request -> request.body().contains(future)
+                ? new StubCoordinator.Response(
+                        400,
+                        "{\"type\":\"urn:concordat:problem:id-from-the-future\",\"transaction\":\"" + future + "\"}")
+                : new StubCoordinator.Response(200, OUTCOME));
+
+        Optional<OutcomesResponse> response = client.outcomes(
+                List.of(new Inquiry(future, "1", null, "bank-a"), new Inquiry(ID, "1", null, "bank-a")), BUDGET);
+
+        assertThat(response.orElseThrow().outcomes())
+                .extracting(BranchOutcome::transaction)
+                .containsExactly(ID);
     }
 }
