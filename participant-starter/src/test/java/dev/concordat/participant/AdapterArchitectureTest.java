@@ -45,6 +45,7 @@ class AdapterArchitectureTest {
     }
 
     private static final List<Library> LIBRARIES = List.of(
+            library("adapter.actuator", "org.springframework.boot.actuate"),
             library("adapter.contextpropagation", "io.micrometer.context"),
             library("adapter.dubbo", "org.apache.dubbo"),
             library("adapter.dynamicdatasource", "com.baomidou"),

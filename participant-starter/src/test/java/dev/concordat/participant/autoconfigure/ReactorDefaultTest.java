@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
@@ -85,6 +86,7 @@ class ReactorDefaultTest {
     }
 
     private static boolean joins(MockEnvironment environment) {
-        return StrictModeConfiguration.concordatScopePolicy(environment).joinsSubscriptions();
+        return StrictModeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
+                .joinsSubscriptions();
     }
 }

@@ -10,6 +10,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.statements.StatementsService.Methods;
 import dev.concordat.protocol.PrepareMode;
@@ -43,7 +44,9 @@ abstract class RequiresNewContract {
     }
 
     private static void configure(boolean singleTransaction, RequiresNew.@Nullable Mode mode) {
-        BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(false, false, singleTransaction, mode), false);
+        BranchScope.current()
+                .orElseThrow()
+                .setPolicy(new ScopePolicy(false, false, singleTransaction, mode, Signatures.NONE), false);
     }
 
     private void addOutermostAndNested(String name) {

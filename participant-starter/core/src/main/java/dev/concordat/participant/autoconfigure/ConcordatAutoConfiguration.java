@@ -20,6 +20,7 @@ import dev.concordat.participant.internal.spring.annotation.ToleratesRollbackPos
 import dev.concordat.participant.internal.spring.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionLocks;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeatures;
@@ -36,6 +37,7 @@ import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -94,6 +96,13 @@ class ConcordatAutoConfiguration {
     @ConditionalOnMissingBean
     CoordinatorClient concordatCoordinatorClient(ClientFactory clients, ConcordatProperties properties) {
         return clients.createDefault(properties.clusterId());
+    }
+
+    @Bean
+    SmartInitializingSingleton concordatExposureCheck(
+            Signatures signatures, CoordinatorServiceProperties service, ConcordatProperties properties) {
+        return () -> SignatureConfiguration.warnIfExposed(
+                signatures, service.isSet(), properties.coordinator().urls());
     }
 
     @Bean

@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.coordinator.discovery.EtcdRegistry;
 import dev.concordat.participant.internal.coordinator.discovery.NodeSources;
 import dev.concordat.participant.internal.spring.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.spring.properties.DiscoveryProperties;
-import dev.concordat.participant.internal.spring.settings.CoordinatorBundle;
+import dev.concordat.participant.internal.spring.settings.ClientBundle;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.protocol.internal.discovery.Etcd;
@@ -55,8 +55,7 @@ class DiscoveryConfiguration {
                     properties.endpoints(),
                     bundle == null
                             ? null
-                            : CoordinatorBundle.open(
-                                    bundles.getIfAvailable(), bundle, "concordat.discovery.ssl-bundle"));
+                            : ClientBundle.open(bundles.getIfAvailable(), bundle, "concordat.discovery.ssl-bundle"));
             return new EtcdRegistry(new Etcd(http, properties.username(), properties::password));
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotReader;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.initiator.IncompleteCommits;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -36,10 +37,16 @@ class InitiatorMetricsAutoConfiguration {
     @ConditionalOnMissingBean(name = "concordatContextlessWorkMeters")
     MeterBinder concordatContextlessWorkMeters(ObjectProvider<ContextlessWork> work) {
         ParticipantMetric metric = ParticipantMetric.CONTEXTLESS_WORK;
-        return registry ->
-                work.ifAvailable(bean -> FunctionCounter.builder(metric.getName(), bean, ContextlessWork::count)
-                        .description(metric.description())
-                        .register(registry));
+        return registry -> work.ifAvailable(bean -> metric.count(registry, bean, ContextlessWork::count));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatSignatureMeters")
+    MeterBinder concordatSignatureMeters(ObjectProvider<Signatures> signatures) {
+        return registry -> signatures.ifAvailable(bean -> {
+            ParticipantMetric.UNSIGNED_CALLS.count(registry, bean, Signatures::acceptedUnsignedCount);
+            ParticipantMetric.REFUSED_SIGNATURES.count(registry, bean, Signatures::refusedCount);
+        });
     }
 
     @Bean

@@ -6,14 +6,20 @@ import dev.concordat.participant.internal.adapter.servlet.CallbackStatusFilter;
 import dev.concordat.participant.internal.adapter.servlet.NoParticipantFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalResolver;
+import dev.concordat.participant.internal.adapter.servlet.RequestOriginFilter;
 import dev.concordat.participant.internal.adapter.servlet.SnapshotVaryFilter;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.spring.properties.ForwardingProperties;
+import dev.concordat.participant.internal.spring.settings.ClientBundle;
 import dev.concordat.participant.internal.spring.settings.TokenFile;
+import dev.concordat.participant.internal.spring.settings.TrainingRun;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.protocol.internal.TlsSource;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import org.springframework.beans.factory.ObjectProvider;
@@ -23,6 +29,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -37,6 +45,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass({DispatcherServlet.class, FilterRegistrationBean.class})
+@EnableConfigurationProperties(ForwardingProperties.class)
 class ParticipantWebAutoConfiguration {
 
     /**
@@ -48,11 +57,28 @@ class ParticipantWebAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "concordatBranchContextFilter")
     FilterRegistrationBean<? extends Filter> concordatBranchContextFilter(
-            Identity identity, ObjectProvider<IncomingCalls> calls) {
+            Identity identity,
+            ObjectProvider<IncomingCalls> calls,
+            ForwardingProperties forwarding,
+            ObjectProvider<SslBundles> bundles) {
         if (identity.missingSetting() != null) {
             return registration(new NoParticipantFilter(), FILTER_ORDER);
         }
-        return registration(new BranchContextFilter(calls.getObject()), FILTER_ORDER);
+        String bundle = forwarding.sslBundle();
+        TlsSource tls = bundle == null || bundle.isBlank() || TrainingRun.isActive()
+                ? null
+                : ClientBundle.open(bundles.getIfAvailable(), bundle, "concordat.participant.forwarding.ssl-bundle");
+        return registration(new BranchContextFilter(calls.getObject(), tls), FILTER_ORDER);
+    }
+
+    /** Runs first, because any filter may select a tenant by the host, or check the client's address. */
+    @Bean
+    FilterRegistrationBean<RequestOriginFilter> concordatRequestOriginFilter(Signatures signatures) {
+        FilterRegistrationBean<RequestOriginFilter> registration =
+                registration(new RequestOriginFilter(signatures), Ordered.HIGHEST_PRECEDENCE);
+        registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
+        registration.setEnabled(signatures.isEnabled());
+        return registration;
     }
 
     /** Runs inside the branch context filter, so that the response to a refusal gets the branch list header. */

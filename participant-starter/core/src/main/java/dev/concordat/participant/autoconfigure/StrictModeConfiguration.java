@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -20,6 +22,7 @@ import org.springframework.util.ClassUtils;
  * post-processors need them before properties can be bound.
  */
 @Configuration(proxyBeanMethods = false)
+@Import(SignatureConfiguration.class)
 class StrictModeConfiguration {
 
     static final String REACTOR_PROPAGATION = "spring.reactor.context-propagation";
@@ -38,13 +41,14 @@ class StrictModeConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    static ScopePolicy concordatScopePolicy(Environment environment) {
+    static ScopePolicy concordatScopePolicy(Environment environment, Signatures signatures) {
         boolean strict = StrictMode.of(environment).strict();
         return new ScopePolicy(
                 strict,
                 isAuto(environment, strict ? "auto" : "limited"),
                 SingleTransactionProperties.isSet(environment),
-                RequiresNewProperties.read(environment).requiresNew());
+                RequiresNewProperties.read(environment).requiresNew(),
+                signatures);
     }
 
     private static boolean isAuto(Environment environment, String byDefault) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
@@ -70,5 +71,10 @@ public final class OutgoingCalls implements EnvironmentAware {
     @Autowired(required = false)
     void setKnownHeaders(KnownHeaders headers) {
         opener.setKnownHeaders(headers);
+    }
+
+    @Autowired(required = false)
+    void setSignatures(Signatures signatures) {
+        opener.setSignatures(signatures);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ class RequiresNewBindingTest {
     private static final String NAME = "concordat.participant.requires-new";
 
     private static RequiresNew.@Nullable Mode modeOf(MockEnvironment environment) {
-        return StrictModeConfiguration.concordatScopePolicy(environment).requiresNew();
+        return StrictModeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
+                .requiresNew();
     }
 
     @Test

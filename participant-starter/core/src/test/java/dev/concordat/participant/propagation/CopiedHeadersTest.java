@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
-import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
@@ -76,7 +75,7 @@ class CopiedHeadersTest {
     @EnumSource
     void callWithoutAContextCarriesNothingThatWasReceived(CopyingClient client) throws Exception {
         known.recordReceived(MARKER);
-        known.recordReceived(IncomingCalls.parse(TRANSACTION));
+        known.recordReceived(TransactionHeader.parse(TRANSACTION));
         transaction.close();
 
         assertThat(client.send(listed, server, COPIED)).isEmpty();
@@ -95,7 +94,7 @@ class CopiedHeadersTest {
     @ParameterizedTest
     @EnumSource
     void headersOfAHandWrittenInitiatorAreSent(CopyingClient client) throws Exception {
-        known.recordReceived(IncomingCalls.parse(TRANSACTION.replace('7', '6')));
+        known.recordReceived(TransactionHeader.parse(TRANSACTION.replace('7', '6')));
         transaction.close();
 
         assertThat(client.send(listed, server, COPIED)).containsExactly(TRANSACTION, MARKER);

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.spring.properties.SingleTransactionPro
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.OutcomeMarker;
 import dev.concordat.participant.internal.transaction.branch.Receipts;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
@@ -100,7 +101,8 @@ final class ScriptedTransaction implements CallerTransaction {
     }
 
     String format(TransactionHeader call) {
-        return new CallParameters(isSingleTransaction(), null, null, null).format(call);
+        return context.getBean(Signatures.class)
+                .sign(TransactionHeader.NAME, new CallParameters(isSingleTransaction(), null, null, null).format(call));
     }
 
     /** The caller is taken to have the application's setting. */

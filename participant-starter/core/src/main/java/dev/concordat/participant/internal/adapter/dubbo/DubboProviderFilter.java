@@ -108,7 +108,7 @@ public final class DubboProviderFilter implements Filter {
         }
         IncomingCalls calls =
                 context.incoming().orElseThrow(() -> new CallRejectedException(Problem.NOT_A_PARTICIPANT));
-        TransactionHeader header = IncomingCalls.parse(value);
+        TransactionHeader header = calls.accept(value);
         requireDirectUnaryCall(received, invocation);
         CallParameters parameters = CallParameters.parse(value);
         requireNoOther(calls.holderLocator().findOtherHolder(header, parameters));
@@ -118,12 +118,13 @@ public final class DubboProviderFilter implements Filter {
     private static IncomingCall openReadOnly(
             IncomingCalls calls, String marker, DubboAttachments received, Invocation invocation)
             throws CallRejectedException {
-        Optional<SnapshotHeader> snapshot = SnapshotHeader.parse(marker);
+        IncomingCall call = calls.openReadOnly(marker);
+        Optional<SnapshotHeader> snapshot = call.scope().snapshot();
         if (snapshot.isPresent()) {
             requireDirectUnaryCall(received, invocation);
             requireNoOther(calls.findSnapshotHolder(snapshot.get()));
         }
-        return calls.openReadOnly(marker);
+        return call;
     }
 
     /** A service without the starter forwards attachments in both directions, and would pass for a participant. */

@@ -115,6 +115,7 @@ public final class GrpcMapping {
         Status status =
                 switch (problem.status()) {
                     case Problem.BAD_REQUEST -> Status.INVALID_ARGUMENT;
+                    case Problem.FORBIDDEN -> Status.PERMISSION_DENIED;
                     case Problem.NOT_IMPLEMENTED -> Status.UNIMPLEMENTED;
                     case Problem.UNAVAILABLE -> Status.UNAVAILABLE;
                     default -> Status.FAILED_PRECONDITION;

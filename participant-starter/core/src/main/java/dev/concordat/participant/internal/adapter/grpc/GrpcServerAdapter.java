@@ -107,7 +107,7 @@ public final class GrpcServerAdapter {
                     : Optional.of(calls.get().orElseThrow().openReadOnly(marker));
         }
         IncomingCalls incoming = calls.get().orElseThrow(() -> new CallRejectedException(Problem.NOT_A_PARTICIPANT));
-        TransactionHeader header = IncomingCalls.parse(value);
+        TransactionHeader header = incoming.accept(value);
         if (call.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY) {
             throw new CallRejectedException(new Problem(
                     Problem.NOT_IMPLEMENTED, "branch-refused", "Refused", GrpcMapping.STREAMS_ARE_READ_ONLY));

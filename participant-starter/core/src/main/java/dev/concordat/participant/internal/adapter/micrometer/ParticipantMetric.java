@@ -2,12 +2,14 @@ package dev.concordat.participant.internal.adapter.micrometer;
 
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,16 @@ public enum ParticipantMetric implements MeterDocumentation {
             Meter.Type.GAUGE,
             "Age of the oldest prepared branch in this service's database; 0 if there is none",
             "seconds"),
+    UNSIGNED_CALLS(
+            "concordat.calls.unsigned",
+            Meter.Type.COUNTER,
+            "Calls without a signature that concordat.propagation.accept-unsigned has accepted",
+            null),
+    REFUSED_SIGNATURES(
+            "concordat.signatures.refused",
+            Meter.Type.COUNTER,
+            "Calls that were refused because their signature was missing, wrong or expired",
+            null),
     CONVERSATIONS_OPEN(
             "concordat.conversations.open",
             Meter.Type.GAUGE,
@@ -151,6 +163,13 @@ public enum ParticipantMetric implements MeterDocumentation {
                 .description(description)
                 .baseUnit(unit)
                 .tags(keysAndValues)
+                .register(registry);
+    }
+
+    /** Registers a counter that reads its value from the source. */
+    public <T> void count(MeterRegistry registry, T source, ToDoubleFunction<T> value) {
+        FunctionCounter.builder(meterName, source, value)
+                .description(description)
                 .register(registry);
     }
 

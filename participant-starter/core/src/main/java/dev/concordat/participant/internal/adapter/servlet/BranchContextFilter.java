@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.TlsSource;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
@@ -39,8 +40,14 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     private final RequestForwarder forwarder;
 
     public BranchContextFilter(IncomingCalls calls) {
+        this(calls, null);
+    }
+
+    /** {@code forwardingTls} is null to forward calls with the JVM's trust store. */
+    public BranchContextFilter(IncomingCalls calls, @Nullable TlsSource forwardingTls) {
         this.calls = calls;
-        this.forwarder = new RequestForwarder(calls.instance(), calls.holderLocator());
+        this.forwarder =
+                new RequestForwarder(calls.instance(), calls.holderLocator(), calls.signatures(), forwardingTls);
     }
 
     @Override
@@ -82,7 +89,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
 
     /** Returns null if the request belongs to a snapshot that another instance holds. */
     private @Nullable IncomingCall openReadOnly(HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
+            throws IOException, CallRejectedException {
         IncomingCall call = calls.openReadOnly(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
         Optional<SnapshotHeader> snapshot = call.scope().snapshot();
         Optional<HolderLocator.Holder> holder = snapshot.flatMap(calls::findSnapshotHolder);
@@ -100,7 +107,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             if (value == null) {
                 return openReadOnly(request, response);
             }
-            TransactionHeader header = IncomingCalls.parse(value);
+            TransactionHeader header = calls.accept(value);
             CallParameters parameters = CallParameters.parse(value).forRequest(request.getMethod());
             if (forwarder.forwardOrReject(request, response, header, parameters)) {
                 return null;
@@ -108,6 +115,9 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             IncomingCall call = calls.open(header, parameters);
             if (isOnUnverifiedRoute(request)) {
                 call.markRouteUnverified();
+            }
+            if (calls.signatures().isEnabled()) {
+                call.markSignedFor(request.getServerName());
             }
             if (SAFE_METHODS.contains(request.getMethod())) {
                 call.markSafe();
@@ -124,13 +134,14 @@ public final class BranchContextFilter extends OncePerRequestFilter {
 
     /** Uses the container's request, because a wrapper may report the address of a proxy's client. */
     static boolean isOnUnverifiedRoute(HttpServletRequest request) {
-        ServletRequest original = request;
-        while (original instanceof ServletRequestWrapper wrapper) {
-            original = wrapper.getRequest();
-        }
+        ServletRequest original = containerRequest(request);
         return UnverifiedRoute.isIndirect(
                 String.valueOf(request.getHeader(TransactionHeader.NAME)),
                 UnverifiedRoute.parameter(original.getRemoteAddr(), original.getRemotePort()));
+    }
+
+    static ServletRequest containerRequest(ServletRequest request) {
+        return request instanceof ServletRequestWrapper wrapper ? containerRequest(wrapper.getRequest()) : request;
     }
 
     /**

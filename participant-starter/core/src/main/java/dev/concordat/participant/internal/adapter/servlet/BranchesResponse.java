@@ -68,7 +68,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             resetBuffer();
             return;
         }
-        if (!replaceIfRefused(getStatus())) {
+        if (!replaceIfRefused(getStatus(), getHeader(HttpHeaders.LOCATION))) {
             writeHeader(false, getStatus(), problem);
             copyContentLength();
         }
@@ -114,9 +114,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     /** Replaces a response that must not be sent with an error; returns whether it did. */
-    private boolean replaceIfRefused(int status) throws IOException {
+    private boolean replaceIfRefused(int status, @Nullable String location) throws IOException {
         Optional<Problem> refusal =
-                scope().isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
+                scope().isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status, location);
         if (refusal.isPresent()) {
             reset();
             writeHeader(true, Problem.CONFLICT, null);
@@ -131,8 +131,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         return call.rejectedWrite().filter(problem -> status < SC_BAD_REQUEST && !isCommitted());
     }
 
-    private Optional<Problem> refuseRedirect(int status) {
-        if (!call.mustNotRedirect(status)) {
+    private Optional<Problem> refuseRedirect(int status, @Nullable String location) {
+        if (!call.mustNotRedirect(status, location)) {
             return Optional.empty();
         }
         return Optional.of(new Problem(
@@ -141,7 +141,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
                 "Redirect inside a global transaction",
                 "this response would redirect (" + status
                         + "), and a client that follows redirects automatically would lose the branches that it"
-                        + " reports. Nothing was done. Use a client from Spring Boot's builders, which handle"
+                        + " reports, or send a signature to another host."
+                        + " Nothing was done. Use a client from Spring Boot's builders, which handle"
                         + " redirects in global transactions, or disable redirects in the client"));
     }
 
@@ -188,7 +189,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     /** Writes the headers, and returns whether the container may send the redirect with its status. */
     private boolean prepareRedirect(String location, int status) throws IOException {
-        if (replaceIfRefused(status)) {
+        if (replaceIfRefused(status, location)) {
             return false;
         }
         writeHeader(false, status, null);

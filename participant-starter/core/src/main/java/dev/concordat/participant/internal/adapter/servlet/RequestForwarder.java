@@ -1,7 +1,9 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
+import dev.concordat.participant.internal.adapter.servlet.ForwardingClient.Context;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
@@ -11,30 +13,21 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.TlsSource;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Forwards a call to the instance that holds its global transaction's local transaction open. The request and response
@@ -44,35 +37,14 @@ final class RequestForwarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestForwarder.class);
     private static final int BAD_GATEWAY = 502;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
-
-    /** Hop-by-hop headers, and headers that the forwarding client sets itself. */
-    private static final Set<String> EXCLUDED_HEADERS = Set.of(
-            "connection",
-            "content-length",
-            "expect",
-            "host",
-            "keep-alive",
-            "proxy-authenticate",
-            "proxy-authorization",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade",
-            "http2-settings",
-            "concordat-transaction");
 
     private final String instance;
     private final HolderLocator holderLocator;
-    /** Created on first use, because the client starts its own threads. */
-    private final Supplier<HttpClient> client = SingletonSupplier.of(() -> HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .build());
+    private final ForwardingClient client;
 
     /** {@code instance} is the name of this instance. */
-    RequestForwarder(String instance, HolderLocator holderLocator) {
+    RequestForwarder(String instance, HolderLocator holderLocator, Signatures signatures, @Nullable TlsSource tls) {
+        this.client = new ForwardingClient(signatures, tls);
         this.instance = instance;
         this.holderLocator = holderLocator;
     }
@@ -152,25 +124,35 @@ final class RequestForwarder {
         }
     }
 
-    /** The header that carries the transaction or snapshot in the forwarded request. */
-    private record Context(String name, String value, Duration timeLeft) {}
-
     /** Returns false, and sends no response, if the holder accepts no connection. */
     private boolean tryForward(
             HttpServletRequest request, HttpServletResponse response, Context header, Holder holder, URI base)
             throws IOException {
         HttpRequest outgoing;
         try {
-            outgoing = buildRequest(request, header, base);
+            outgoing = client.copyRequest(request, header, base);
         } catch (IllegalArgumentException e) {
             refuse(request, response, holder, "this request cannot be forwarded: " + e.getMessage());
             return true;
         }
         HttpResponse<InputStream> holderResponse;
         try {
-            holderResponse = client.get().send(outgoing, BodyHandlers.ofInputStream());
+            holderResponse = client.send(outgoing);
         } catch (ConnectException | HttpConnectTimeoutException e) {
             return false;
+        } catch (SSLHandshakeException e) {
+            LOG.warn(
+                    "Could not forward a call, because the TLS handshake failed, holder={}, url={}, problem={}",
+                    holder.instance(),
+                    base,
+                    e.toString());
+            refuse(
+                    request,
+                    response,
+                    holder,
+                    "the TLS handshake with it failed. Set concordat.participant.forwarding.ssl-bundle to a bundle that trusts its"
+                            + " certificate, which must name the host of its URL");
+            return true;
         } catch (IOException e) {
             LOG.warn(
                     "A call was forwarded to the instance that holds its"
@@ -193,57 +175,8 @@ final class RequestForwarder {
             throw new IOException("interrupted while forwarding a call", e);
         }
         holderLocator.markReachable(holder);
-        try (InputStream body = holderResponse.body()) {
-            response.setStatus(holderResponse.statusCode());
-            holderResponse.headers().map().forEach((name, values) -> {
-                if (isForwardable(name) || name.equalsIgnoreCase("content-length")) {
-                    values.forEach(value -> response.addHeader(name, value));
-                }
-            });
-            body.transferTo(response.getOutputStream());
-        }
+        ForwardingClient.copyResponse(holderResponse, request, response);
         return true;
-    }
-
-    private HttpRequest buildRequest(HttpServletRequest request, Context header, URI base) throws IOException {
-        String query = request.getQueryString();
-        String path = request.getRequestURI().substring(request.getContextPath().length());
-        HttpRequest.Builder builder = HttpRequest.newBuilder(
-                        URI.create(base + path + (query == null ? "" : "?" + query)))
-                .timeout(header.timeLeft().plus(CONNECT_TIMEOUT))
-                .method(request.getMethod(), body(request));
-        for (String name : Collections.list(request.getHeaderNames())) {
-            if (isForwardable(name)) {
-                Collections.list(request.getHeaders(name)).forEach(value -> builder.header(name, value));
-            }
-        }
-        return builder.setHeader(header.name(), header.value()).build();
-    }
-
-    private static BodyPublisher body(HttpServletRequest request) throws IOException {
-        long length = request.getContentLengthLong();
-        boolean unknownLength = length < 0 && (request.getHeader("Transfer-Encoding") != null || isHttp2(request));
-        if (length <= 0 && !unknownLength) {
-            return BodyPublishers.noBody();
-        }
-        PushbackInputStream body = new PushbackInputStream(request.getInputStream(), 1);
-        int first = body.read();
-        if (first < 0) {
-            return BodyPublishers.noBody();
-        }
-        body.unread(first);
-        BodyPublisher publisher = BodyPublishers.ofInputStream(() -> body);
-        return length > 0 ? BodyPublishers.fromPublisher(publisher, length) : publisher;
-    }
-
-    /** An HTTP/2 request can have a body without declaring its length. */
-    private static boolean isHttp2(HttpServletRequest request) {
-        return request.getProtocol().startsWith("HTTP/2");
-    }
-
-    private static boolean isForwardable(String header) {
-        String name = header.toLowerCase(Locale.ROOT);
-        return !EXCLUDED_HEADERS.contains(name) && !name.startsWith(":");
     }
 
     private static void refuse(HttpServletRequest request, HttpServletResponse response, Holder holder, String reason)

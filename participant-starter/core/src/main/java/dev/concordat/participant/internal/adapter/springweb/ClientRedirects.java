@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.adapter.springweb;
 
 import dev.concordat.participant.internal.adapter.httpcomponents.ExecChains;
 import dev.concordat.participant.internal.adapter.httpcomponents.HttpComponentsMember;
-import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.protocol.TransactionHeader;
 import java.net.http.HttpClient;
 import java.util.Set;
@@ -37,11 +36,9 @@ public final class ClientRedirects {
     /** States in the transaction header, if there is one, that the caller receives every redirect. */
     public static void markReported(HttpHeaders headers) {
         String header = headers.getFirst(TransactionHeader.NAME);
-        if (header != null) {
-            headers.set(
-                    TransactionHeader.NAME,
-                    CallParameters.parse(header)
-                            .format(TransactionHeader.parse(header).withRedirectsReported()));
+        if (header != null && !TransactionHeader.parse(header).redirectsReported()) {
+            // Appended, because formatting the header again would drop its signature.
+            headers.set(TransactionHeader.NAME, header + ";redirects=reported");
         }
     }
 

@@ -2,7 +2,11 @@ package dev.concordat.participant.internal.adapter.webflux;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
+import dev.concordat.participant.internal.transaction.incoming.SignatureCheck;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
@@ -35,19 +39,40 @@ public final class ReactiveRefusal implements WebFilter {
 
     private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
 
+    private final ScopePolicy policy;
+    private final SignatureCheck signatureCheck;
+
+    public ReactiveRefusal(Signatures signatures) {
+        this.policy = ScopePolicy.signing(signatures);
+        this.signatureCheck = new SignatureCheck(signatures);
+    }
+
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         HttpHeaders headers = exchange.getRequest().getHeaders();
         if (headers.getFirst(TransactionHeader.NAME) != null) {
-            REFUSAL.rejectionHeaders().forEach(exchange.getResponse().getHeaders()::set);
-            return send(exchange.getResponse(), REFUSAL);
+            return reject(exchange.getResponse(), REFUSAL);
         }
         String marker = headers.getFirst(ReadOnlyHeader.NAME);
-        return marker == null ? chain.filter(exchange) : serveReadOnly(exchange, chain, ReadOnlyHeader.parse(marker));
+        if (marker == null) {
+            return chain.filter(exchange);
+        }
+        try {
+            signatureCheck.require(ReadOnlyHeader.NAME, marker);
+        } catch (CallRejectedException e) {
+            return reject(exchange.getResponse(), e.problem());
+        }
+        return serveReadOnly(exchange, chain, ReadOnlyHeader.parse(marker));
     }
 
-    private static Mono<Void> serveReadOnly(ServerWebExchange exchange, WebFilterChain chain, ReadOnlyHeader marker) {
+    private static Mono<Void> reject(ServerHttpResponse response, Problem problem) {
+        problem.rejectionHeaders().forEach(response.getHeaders()::set);
+        return send(response, problem);
+    }
+
+    private Mono<Void> serveReadOnly(ServerWebExchange exchange, WebFilterChain chain, ReadOnlyHeader marker) {
         BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
+        scope.setPolicy(policy, true);
         ServerHttpResponse response = exchange.getResponse();
         response.beforeCommit(() ->
                 Mono.fromRunnable(() -> scope.branches().globalAbortCause().ifPresent(cause -> response.getHeaders()

@@ -5,7 +5,7 @@ import dev.concordat.participant.internal.coordinator.client.CoordinatorSettings
 import dev.concordat.participant.internal.coordinator.client.NodeSource;
 import dev.concordat.participant.internal.coordinator.cluster.ClustersProperties.Entry;
 import dev.concordat.participant.internal.coordinator.discovery.NodeSources;
-import dev.concordat.participant.internal.spring.settings.CoordinatorBundle;
+import dev.concordat.participant.internal.spring.settings.ClientBundle;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.TokenFile;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
@@ -125,9 +125,7 @@ public final class ClientFactory {
                 timing.connectTimeout(),
                 timing.requestTimeout(),
                 timing.hedgeAfter(),
-                bundle == null
-                        ? null
-                        : CoordinatorBundle.open(bundles.getIfAvailable(), bundle, prefix + ".ssl-bundle"),
+                bundle == null ? null : ClientBundle.open(bundles.getIfAvailable(), bundle, prefix + ".ssl-bundle"),
                 timing.awaitsCompletion());
         CoordinatorClient client =
                 new CoordinatorClient(settings, observations.getIfUnique(() -> ObservationRegistry.NOOP));

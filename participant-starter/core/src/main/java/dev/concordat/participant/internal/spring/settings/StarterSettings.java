@@ -46,7 +46,7 @@ public final class StarterSettings {
     }
 
     private static boolean isSecurity(String property) {
-        return property.contains("token") || property.contains("ssl");
+        return property.contains("token") || property.contains("ssl") || property.contains("secrets");
     }
 
     private static void checkDiscoveryType(String value) {

@@ -10,9 +10,14 @@ import org.jspecify.annotations.Nullable;
  * @param singleTransaction whether this service has {@code concordat.single-transaction} itself; the rules of a
  *     transaction are its {@link TransactionRules}
  * @param requiresNew what a local {@code REQUIRES_NEW} means; null if the service has not chosen
+ * @param signatures signs the context of outgoing calls
  */
 public record ScopePolicy(
-        boolean strict, boolean joinsSubscriptions, boolean singleTransaction, RequiresNew.@Nullable Mode requiresNew) {
+        boolean strict,
+        boolean joinsSubscriptions,
+        boolean singleTransaction,
+        RequiresNew.@Nullable Mode requiresNew,
+        Signatures signatures) {
 
     public static final ScopePolicy DEFAULT = new ScopePolicy(false, false);
 
@@ -23,7 +28,12 @@ public record ScopePolicy(
 
     /** Creates the settings of a service without {@code concordat.participant.requires-new}. */
     public ScopePolicy(boolean strict, boolean joinsSubscriptions, boolean singleTransaction) {
-        this(strict, joinsSubscriptions, singleTransaction, null);
+        this(strict, joinsSubscriptions, singleTransaction, null, Signatures.NONE);
+    }
+
+    /** Returns the default settings with these signatures. */
+    public static ScopePolicy signing(Signatures signatures) {
+        return new ScopePolicy(false, false, false, null, signatures);
     }
 
     /** Whether the current thread is in a scope of an application in strict mode. */

@@ -18,6 +18,6 @@ public final class CallRejectedException extends Exception {
 
     /** Whether the response carries an empty branch list. A malformed header names no call to report on. */
     public boolean hasBranchList() {
-        return problem.status() != Problem.BAD_REQUEST;
+        return problem.status() != Problem.BAD_REQUEST || problem.slug().equals(Problem.FUTURE_ID);
     }
 }

@@ -20,8 +20,11 @@ import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,7 @@ public final class IncomingCall {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingCall.class);
     private static final int MIN_ERROR_STATUS = 400;
+    private static final Pattern HOST_OF_URL = Pattern.compile("\\s*(?:\\w+:)?//(?:[^/?#]*@)?(\\[[^]]*]|[^:/?#]*)");
 
     private final BranchScope scope;
     private final Withdrawal withdrawal;
@@ -42,6 +46,7 @@ public final class IncomingCall {
     private final boolean compactAccepted;
     private volatile boolean routeUnverified;
     private volatile boolean safe;
+    private volatile @Nullable String signedFor;
     private volatile @Nullable EarlierExecutions earlier;
     private boolean async;
     private boolean contextPropagated;
@@ -95,6 +100,11 @@ public final class IncomingCall {
         safe = true;
     }
 
+    /** Records the host for which the caller has signed the request. */
+    public void markSignedFor(String host) {
+        signedFor = host;
+    }
+
     void compareWith(EarlierExecutions executions) {
         earlier = executions;
     }
@@ -132,11 +142,15 @@ public final class IncomingCall {
 
     /**
      * Returns whether a redirect must not be sent, because the caller's client may follow it automatically and lose the
-     * header.
+     * header, or take the signature to another host.
      */
-    public boolean mustNotRedirect(int status) {
+    public boolean mustNotRedirect(int status, @Nullable String location) {
         if (redirectsReported || !Redirect.isRedirect(status)) {
             return false;
+        }
+        Matcher target = HOST_OF_URL.matcher(Objects.requireNonNullElse(location, ""));
+        if (signedFor != null && target.lookingAt() && !target.group(1).equalsIgnoreCase(signedFor)) {
+            return true;
         }
         // Wait outside the lock, which the awaited tasks may need.
         awaitSuccessfulWork();

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeatures;
 import dev.concordat.protocol.ParticipantName;
@@ -15,6 +16,8 @@ import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the scope of each call that arrives during a global transaction, over any transport. Thread-safe. */
 public final class IncomingCalls {
+
+    /** No coordinator decides such an id, so its branches would keep their locks for that long. */
+    private static final Duration MAX_ID_AHEAD = Duration.ofHours(1);
 
     private final ParticipantName participant;
     private final ClusterLookup clusters;
@@ -41,6 +47,7 @@ public final class IncomingCalls {
     private final ScopePolicy policy;
     private final EarlierExecutions earlier;
     private final KnownHeaders knownHeaders;
+    private final SignatureCheck signatureCheck;
 
     public IncomingCalls(
             ParticipantName participant,
@@ -63,6 +70,7 @@ public final class IncomingCalls {
         this.policy = policy;
         this.earlier = earlier;
         this.knownHeaders = knownHeaders;
+        this.signatureCheck = new SignatureCheck(policy.signatures());
     }
 
     public String instance() {
@@ -73,8 +81,26 @@ public final class IncomingCalls {
         return holderLocator;
     }
 
-    /** Parses the value of {@link TransactionHeader#NAME}. */
-    public static TransactionHeader parse(String value) throws CallRejectedException {
+    public Signatures signatures() {
+        return policy.signatures();
+    }
+
+    /** Verifies and parses the value of {@link TransactionHeader#NAME}. Every transport calls this first. */
+    public TransactionHeader accept(String value) throws CallRejectedException {
+        signatureCheck.require(TransactionHeader.NAME, value);
+        TransactionHeader header = parse(value);
+        if (header.transaction().createdAt().isAfter(Instant.now().plus(MAX_ID_AHEAD))) {
+            throw new CallRejectedException(
+                    new Problem(
+                            Problem.BAD_REQUEST,
+                            Problem.FUTURE_ID,
+                            "Id from the future",
+                            "the transaction id is over an hour ahead of this service's clock; nothing was done. Synchronize the clocks"));
+        }
+        return header;
+    }
+
+    private static TransactionHeader parse(String value) throws CallRejectedException {
         try {
             return TransactionHeader.parse(value);
         } catch (IllegalArgumentException e) {
@@ -86,8 +112,9 @@ public final class IncomingCalls {
         }
     }
 
-    /** Opens a call with this value of {@link ReadOnlyHeader#NAME}. Its scope rejects writes. */
-    public IncomingCall openReadOnly(String marker) {
+    /** Verifies and opens a call with this value of {@link ReadOnlyHeader#NAME}. Its scope rejects writes. */
+    public IncomingCall openReadOnly(String marker) throws CallRejectedException {
+        signatureCheck.require(ReadOnlyHeader.NAME, marker);
         knownHeaders.recordReceived(marker);
         BranchScope scope = SnapshotHeader.parse(marker)
                 .map(snapshot -> BranchScope.ofSnapshot(snapshot, System::nanoTime))
@@ -97,7 +124,7 @@ public final class IncomingCalls {
         return new IncomingCall(scope, Withdrawal.NONE, true, false);
     }
 
-    /** Opens an enlisted call. */
+    /** Opens an enlisted call, whose header is a result of {@link #accept}. */
     public IncomingCall open(TransactionHeader header, CallParameters parameters) throws CallRejectedException {
         OwningCluster cluster = clusters.resolve(header.cluster());
         if (cluster == null) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.WriteGuard;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
@@ -15,10 +16,12 @@ public record Problem(int status, String slug, String title, String detail) {
     public static final String MEDIA_TYPE = "application/problem+json";
 
     public static final int BAD_REQUEST = 400;
+    public static final int FORBIDDEN = 403;
     public static final int CONFLICT = 409;
     public static final int NOT_IMPLEMENTED = 501;
     public static final int UNAVAILABLE = 503;
     static final String UNKNOWN_CLUSTER = "unknown-cluster";
+    static final String FUTURE_ID = "id-from-the-future";
 
     /** The response of an application that has no participant name and does not need one. */
     public static final Problem NOT_A_PARTICIPANT = new Problem(
@@ -55,8 +58,10 @@ public record Problem(int status, String slug, String title, String detail) {
     /** Returns the headers of a call that this problem rejects before any work. */
     public Map<String, String> rejectionHeaders() {
         Map<String, String> headers = new LinkedHashMap<>(Map.of(BranchesHeader.NAME, ""));
-        if (status == NOT_IMPLEMENTED || slug.equals(UNKNOWN_CLUSTER)) {
+        if (status == NOT_IMPLEMENTED || slug.equals(UNKNOWN_CLUSTER) || slug.equals(FUTURE_ID)) {
             headers.putAll(refusalHeader(detail));
+        } else if (slug.equals(Signatures.REFUSAL)) {
+            headers.put(AbortHeader.NAME, new AbortHeader(slug, detail).format());
         }
         return headers;
     }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
 import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -45,6 +46,7 @@ public final class CallOpener {
     private volatile StrictMode strictMode = StrictMode.OFF;
     private volatile ContextlessWork contextless = ContextlessWork.lenient();
     private volatile KnownHeaders knownHeaders = new KnownHeaders();
+    private volatile Signatures signatures = Signatures.NONE;
 
     /**
      * Creates an instance that propagates to the listed hosts.
@@ -172,7 +174,10 @@ public final class CallOpener {
 
     /** Opens one attempt of such a request, which a redirect may have led to another host. */
     public Optional<OutgoingCall> openContextlessRead(BranchScope scope, URI address) {
-        return isExcluded(address) ? Optional.empty() : Optional.of(new ContextlessRead(scope, CallTarget.of(address)));
+        return isExcluded(address)
+                ? Optional.empty()
+                : Optional.of(new ContextlessRead(
+                        scope, CallTarget.of(address), isListed(address) ? signatures : Signatures.NONE));
     }
 
     /** Marks the whole transaction rollback-only, and returns the exception to throw. */
@@ -201,6 +206,11 @@ public final class CallOpener {
         knownHeaders = headers;
     }
 
+    /** Sets the signatures of calls that have no transaction. The others use those of their scope. */
+    public void setSignatures(Signatures applicationSignatures) {
+        signatures = applicationSignatures;
+    }
+
     public KnownHeaders knownHeaders() {
         return knownHeaders;
     }
@@ -227,7 +237,7 @@ public final class CallOpener {
         if (mode == HostRules.Mode.UNLISTED) {
             warnOnce(callTarget);
         }
-        return Optional.of(new ReadOnlyCall(scope, callTarget));
+        return Optional.of(new ReadOnlyCall(scope, callTarget, mode == HostRules.Mode.LISTED));
     }
 
     /** Whether the address is in neither list. */

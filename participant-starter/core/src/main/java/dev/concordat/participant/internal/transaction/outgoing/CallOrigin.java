@@ -85,7 +85,7 @@ public final class CallOrigin {
         if (!calls.isStrict()) {
             calls.servers().warnReadOnly(address, cause);
         }
-        return Optional.of(wrap(new ReadOnlyCall(scope, CallTarget.of(address)), address, cause));
+        return Optional.of(wrap(new ReadOnlyCall(scope, CallTarget.of(address), true), address, cause));
     }
 
     private LenientCall wrap(OutgoingCall call, URI address, @Nullable AbortCause onWrite) {

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OpenScopes;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.protocol.AbortHeader;
@@ -15,8 +16,9 @@ import java.util.Optional;
  * read-only marker, so the callee rejects any write.
  *
  * @param scope the transaction that started the thread, which such a write aborts; otherwise a scope of this call alone
+ * @param signatures none if a redirect has led to an unlisted host
  */
-record ContextlessRead(BranchScope scope, CallTarget target) implements OutgoingCall {
+record ContextlessRead(BranchScope scope, CallTarget target, Signatures signatures) implements OutgoingCall {
 
     /** How long the callee waits for the request's background work, where no transaction limits that. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -37,7 +39,7 @@ record ContextlessRead(BranchScope scope, CallTarget target) implements Outgoing
 
     @Override
     public String header() {
-        return new ReadOnlyHeader(scope.timeLeft()).format();
+        return signatures.sign(headerName(), new ReadOnlyHeader(scope.timeLeft()).format());
     }
 
     @Override

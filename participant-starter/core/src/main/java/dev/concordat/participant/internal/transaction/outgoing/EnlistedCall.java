@@ -68,12 +68,16 @@ public final class EnlistedCall implements OutgoingCall {
 
     @Override
     public String header() {
-        return parameters().format(value());
+        return format(value());
     }
 
     @Override
     public String headerReportingRedirects() {
-        return parameters().format(value().withRedirectsReported());
+        return format(value().withRedirectsReported());
+    }
+
+    private String format(TransactionHeader header) {
+        return scope.policy().signatures().sign(headerName(), parameters().format(header));
     }
 
     private CallParameters parameters() {

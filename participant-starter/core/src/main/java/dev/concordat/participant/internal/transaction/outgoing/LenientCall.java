@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.outgoing.KnownServers.Kind;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
@@ -77,7 +78,9 @@ public record LenientCall(
      */
     public void onResponse(int status, boolean fromParticipant, Function<String, List<String>> headers) {
         List<String> aborts = headers.apply(AbortHeader.NAME);
-        if (onWrite != null && !aborts.isEmpty()) {
+        if (onWrite != null
+                && !aborts.isEmpty()
+                && !AbortHeader.parse(aborts.get(0)).reason().equals(Signatures.REFUSAL)) {
             String detail =
                     "the call to " + CallTarget.of(address) + " failed: " + onWrite.detail() + ". The server reported: "
                             + AbortHeader.parse(aborts.get(0)).cause();

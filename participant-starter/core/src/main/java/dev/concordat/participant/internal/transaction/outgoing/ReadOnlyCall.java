@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -9,16 +10,22 @@ import dev.concordat.protocol.ReadOnlyHeader;
 /**
  * A call that carries the read-only marker. It has no branch, so it affects the transaction only if the callee reports
  * that it rejected a write.
+ *
+ * @param listed whether the host is listed. Only then is the marker signed
  */
-public record ReadOnlyCall(BranchScope scope, CallTarget target) implements OutgoingCall {
+public record ReadOnlyCall(BranchScope scope, CallTarget target, boolean listed) implements OutgoingCall {
 
     @Override
     public String header() {
-        return new ReadOnlyHeader(scope.timeLeft()).format();
+        String marker = new ReadOnlyHeader(scope.timeLeft()).format();
+        return listed ? scope.policy().signatures().sign(headerName(), marker) : marker;
     }
 
     @Override
     public BranchRefusedException onAbort(AbortHeader abort) {
+        if (listed && abort.reason().equals(Signatures.REFUSAL)) {
+            return CallOpener.reject(scope, abort.reason(), "the call to " + target + " failed: " + abort.cause());
+        }
         if (scope.isReadOnly()) {
             // The host to list is the one that this service was called at, and only its caller knows that name.
             return Guards.WRITES.rejectWrite(scope, "at " + target + ", " + abort.cause(), null);

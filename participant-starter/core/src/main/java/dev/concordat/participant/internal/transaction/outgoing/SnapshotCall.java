@@ -56,7 +56,9 @@ public record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarge
 
     @Override
     public String header() {
-        return snapshot.withTimeLeft(scope.timeLeft()).format();
+        return scope.policy()
+                .signatures()
+                .sign(headerName(), snapshot.withTimeLeft(scope.timeLeft()).format());
     }
 
     @Override

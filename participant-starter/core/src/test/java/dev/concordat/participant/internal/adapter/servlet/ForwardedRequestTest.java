@@ -15,6 +15,7 @@ import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -102,7 +103,7 @@ class ForwardedRequestTest {
                 reached.add(answering);
             }
         };
-        return new RequestForwarder("i-8", holderLocator)
+        return new RequestForwarder("i-8", holderLocator, Signatures.NONE, null)
                 .forwardOrReject(request, response, header, CallParameters.NONE);
     }
 
@@ -226,7 +227,9 @@ class ForwardedRequestTest {
         RequestForwarder forwarder = new RequestForwarder(
                 "i-0",
                 new JdbcHolderLocator(
-                        new ParticipantName("bank"), PrepareMode.ON_RETURN, () -> dataSources, () -> coordinators));
+                        new ParticipantName("bank"), PrepareMode.ON_RETURN, () -> dataSources, () -> coordinators),
+                Signatures.NONE,
+                null);
 
         for (String instance : instances.keySet()) {
             when(database.resource().findRemoteHolder(HEADER.transaction())).thenReturn(Optional.of(instance));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -93,7 +94,8 @@ class RequestForwarderTest {
     }
 
     private boolean forward(@Nullable URI base) throws IOException {
-        return new RequestForwarder("i-8", heldAt(base)).forwardOrReject(request, response, HEADER, parameters);
+        return new RequestForwarder("i-8", heldAt(base), Signatures.NONE, null)
+                .forwardOrReject(request, response, HEADER, parameters);
     }
 
     private static void write(Socket connection, String response) throws IOException {
@@ -151,7 +153,7 @@ class RequestForwarderTest {
     void onReturnCallLooksUpNoHolder() throws IOException {
         TransactionHeader plain = HEADER.withPrepare(PrepareMode.ON_RETURN);
 
-        assertThat(new RequestForwarder("i-8", heldAt(null))
+        assertThat(new RequestForwarder("i-8", heldAt(null), Signatures.NONE, null)
                         .forwardOrReject(request, response, plain, CallParameters.NONE))
                 .isFalse();
     }
@@ -205,7 +207,7 @@ class RequestForwarderTest {
             holderIsAlive = false;
             TransactionHeader forwarded = HEADER.passedOn("i-9", HEADER.timeLeft());
 
-            assertThat(new RequestForwarder("i-8", heldAt(URI.create(ClosedPort.URL)))
+            assertThat(new RequestForwarder("i-8", heldAt(URI.create(ClosedPort.URL)), Signatures.NONE, null)
                             .forwardOrReject(request, response, forwarded, parameters))
                     .isFalse();
             assertThat(queries).isOne();

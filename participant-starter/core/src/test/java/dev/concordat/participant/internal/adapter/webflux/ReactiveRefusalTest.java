@@ -3,6 +3,9 @@ package dev.concordat.participant.internal.adapter.webflux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpStatus;
@@ -21,7 +24,7 @@ class ReactiveRefusalTest {
         MockServerWebExchange exchange = MockServerWebExchange.from(
                 MockServerHttpRequest.post("/write").header("Concordat-Transaction", "\"x\""));
 
-        new ReactiveRefusal().filter(exchange, chain).block();
+        new ReactiveRefusal(Signatures.NONE).filter(exchange, chain).block();
 
         assertThat(handled).hasValue(0);
         assertThat(exchange.getResponse().getStatusCode()).isEqualTo(HttpStatus.NOT_IMPLEMENTED);
@@ -35,7 +38,7 @@ class ReactiveRefusalTest {
         MockServerWebExchange exchange =
                 MockServerWebExchange.from(MockServerHttpRequest.post("/write").header("Concordat-Read-Only", "?1"));
 
-        new ReactiveRefusal().filter(exchange, chain).block();
+        new ReactiveRefusal(Signatures.NONE).filter(exchange, chain).block();
 
         assertThat(handled).hasValue(0);
         assertThat(exchange.getResponse().getHeaders().getFirst("Concordat-Abort"))
@@ -47,7 +50,7 @@ class ReactiveRefusalTest {
         MockServerWebExchange exchange =
                 MockServerWebExchange.from(MockServerHttpRequest.get("/read").header("Concordat-Read-Only", "?1"));
 
-        new ReactiveRefusal()
+        new ReactiveRefusal(Signatures.NONE)
                 .filter(
                         exchange,
                         served -> Mono.deferContextual(context -> {
@@ -66,10 +69,23 @@ class ReactiveRefusalTest {
 
     @Test
     void everyOtherCallPasses() {
-        new ReactiveRefusal()
+        new ReactiveRefusal(Signatures.NONE)
                 .filter(MockServerWebExchange.from(MockServerHttpRequest.post("/write")), chain)
                 .block();
 
         assertThat(handled).hasValue(1);
+    }
+
+    @Test
+    void unsignedMarkerIsRefusedEvenForARead() {
+        MockServerWebExchange exchange =
+                MockServerWebExchange.from(MockServerHttpRequest.get("/read").header("Concordat-Read-Only", "?1"));
+
+        new ReactiveRefusal(new Signatures(List.of("secret"), false, InstantSource.system()))
+                .filter(exchange, chain)
+                .block();
+
+        assertThat(handled).hasValue(0);
+        assertThat(exchange.getResponse().getStatusCode()).isEqualTo(HttpStatus.FORBIDDEN);
     }
 }

@@ -9,7 +9,7 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.participant.internal.feature.saga.SagaClient;
-import dev.concordat.participant.internal.spring.settings.CoordinatorBundle;
+import dev.concordat.participant.internal.spring.settings.ClientBundle;
 import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
@@ -62,7 +62,7 @@ class ConnectionSettingsTest {
             var unused = CompletableFuture.runAsync(() -> handshake(server), task -> new Thread(task).start());
             HttpCall call = call(
                     "https://localhost:" + server.getLocalPort(),
-                    CoordinatorBundle.open(
+                    ClientBundle.open(
                             new DefaultSslBundleRegistry("own", bundle), "own", "concordat.coordinator.ssl-bundle"));
 
             RequestResult result = call.resultOf(catchThrowable(call::finish));

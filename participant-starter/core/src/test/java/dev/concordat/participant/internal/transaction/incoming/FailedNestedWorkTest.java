@@ -68,7 +68,7 @@ class FailedNestedWorkTest {
         CallBranches nested = call.scope().branches().calls();
         nested.recordErrorResponse(nested.open(), new BranchesHeader(List.of(HELD)));
 
-        assertThat(call.mustNotRedirect(303)).isTrue();
+        assertThat(call.mustNotRedirect(303, null)).isTrue();
     }
 
     @ParameterizedTest
@@ -78,7 +78,7 @@ class FailedNestedWorkTest {
         CallBranches nested = call.scope().branches().calls();
         nested.recordAbandoned(nested.open(), null);
 
-        assertThat(call.mustNotRedirect(303)).isEqualTo(mode == PrepareMode.ON_REQUEST);
+        assertThat(call.mustNotRedirect(303, null)).isEqualTo(mode == PrepareMode.ON_REQUEST);
     }
 
     @ParameterizedTest

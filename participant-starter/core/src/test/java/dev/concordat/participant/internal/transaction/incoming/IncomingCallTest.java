@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -180,16 +181,30 @@ class IncomingCallTest {
     void redirectThatCouldLoseVotesIsNotAllowed() {
         prepare();
 
-        assertThat(response.mustNotRedirect(200)).isFalse();
-        assertThat(builder(true).mustNotRedirect(302)).isFalse();
-        assertThat(response.mustNotRedirect(302)).isTrue();
+        assertThat(response.mustNotRedirect(200, null)).isFalse();
+        assertThat(builder(true).mustNotRedirect(302, null)).isFalse();
+        assertThat(response.mustNotRedirect(302, null)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/next, false",
+        "http://Stock:8080/next, false",
+        "https://files.example/a, true",
+        "//stock@files.example, true"
+    })
+    void signedCallIsNotRedirectedToAnotherHostUnseen(String location, boolean refused) {
+        IncomingCall call = builder(false);
+        call.markSignedFor("stock");
+
+        assertThat(call.mustNotRedirect(302, location)).isEqualTo(refused);
     }
 
     @Test
     void aRedirectThatLosesNothingMayBeSent() {
         registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
 
-        assertThat(response.mustNotRedirect(302)).isFalse();
+        assertThat(response.mustNotRedirect(302, null)).isFalse();
     }
 
     @Test
@@ -197,14 +212,14 @@ class IncomingCallTest {
         prepare();
         response.finish(false, 200, null);
 
-        assertThat(response.mustNotRedirect(302)).isFalse();
+        assertThat(response.mustNotRedirect(302, null)).isFalse();
     }
 
     @Test
     void awaitsWorkOnOtherThreadsBeforeARedirect() {
         submitTask();
 
-        assertThat(response.mustNotRedirect(302)).isTrue();
+        assertThat(response.mustNotRedirect(302, null)).isTrue();
         assertThat(registry.rollbackCause()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
                 .isEqualTo("unfinished-work"));
     }

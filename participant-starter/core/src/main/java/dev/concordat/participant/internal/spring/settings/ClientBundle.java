@@ -13,12 +13,12 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 
 /**
- * Supplies the SSL context (trust material and client certificate) and the options for connections to the coordinators. It follows
+ * Supplies the SSL context (trust material and client certificate) and the options for the starter's own connections. It follows
  * updates of its SSL bundle, and keeps the previous context if an update cannot be loaded.
  */
-public final class CoordinatorBundle implements TlsSource {
+public final class ClientBundle implements TlsSource {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorBundle.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClientBundle.class);
 
     private final String name;
     private volatile Loaded loaded;
@@ -30,7 +30,7 @@ public final class CoordinatorBundle implements TlsSource {
         }
     }
 
-    private CoordinatorBundle(SslBundles bundles, String name) {
+    private ClientBundle(SslBundles bundles, String name) {
         this.name = name;
         this.loaded = new Loaded(bundles.getBundle(name));
         bundles.addBundleUpdateHandler(name, this::onBundleUpdate);
@@ -42,12 +42,12 @@ public final class CoordinatorBundle implements TlsSource {
      * @param bundles null if the application has none
      * @param property the property that names it
      */
-    public static CoordinatorBundle open(@Nullable SslBundles bundles, String name, String property) {
+    public static ClientBundle open(@Nullable SslBundles bundles, String name, String property) {
         if (bundles == null) {
             throw unknownBundle(property, name);
         }
         try {
-            return new CoordinatorBundle(bundles, name);
+            return new ClientBundle(bundles, name);
         } catch (NoSuchSslBundleException e) {
             throw unknownBundle(property, name);
         } catch (IllegalStateException e) {
@@ -66,7 +66,7 @@ public final class CoordinatorBundle implements TlsSource {
     private void onBundleUpdate(SslBundle bundle) {
         try {
             loaded = new Loaded(bundle);
-            LOG.info("Reloaded the SSL bundle for connections to the coordinators, bundle={}", name);
+            LOG.info("Reloaded the SSL bundle for outgoing connections, bundle={}", name);
         } catch (IllegalStateException e) {
             LOG.warn("Could not load the changed SSL bundle, keeping the previous one, bundle={}", name, e);
         }

@@ -11,7 +11,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 
 /** Tests SSL bundles whose certificates change while the service runs. */
-class CoordinatorBundleTest {
+class ClientBundleTest {
 
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
 
@@ -32,7 +32,7 @@ class CoordinatorBundleTest {
         SSLContext first = mock();
         SSLContext second = mock();
         bundles.registerBundle("mine", of(first));
-        CoordinatorBundle bundle = CoordinatorBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle");
+        ClientBundle bundle = ClientBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle");
         assertThat(bundle.get()).isSameAs(first);
 
         bundles.updateBundle("mine", of(second));
@@ -43,10 +43,10 @@ class CoordinatorBundleTest {
 
     @Test
     void missingBundleIsReported() {
-        assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle"))
+        assertThatThrownBy(() -> ClientBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("there is no SSL bundle");
-        assertThatThrownBy(() -> CoordinatorBundle.open(null, "mine", "concordat.coordinator.ssl-bundle"))
+        assertThatThrownBy(() -> ClientBundle.open(null, "mine", "concordat.coordinator.ssl-bundle"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("there is no SSL bundle");
     }
@@ -55,7 +55,7 @@ class CoordinatorBundleTest {
     void unreadableBundleIsExplained() {
         bundles.registerBundle("mine", unreadable());
 
-        assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle"))
+        assertThatThrownBy(() -> ClientBundle.open(bundles, "mine", "concordat.coordinator.ssl-bundle"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("wrong password");
     }

@@ -1,0 +1,79 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.adapter.actuator.SecretSanitizer;
+import dev.concordat.participant.internal.spring.properties.SignatureProperties;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import java.net.URI;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
+
+/** Configures the signatures of calls between services. */
+@Configuration(proxyBeanMethods = false)
+class SignatureConfiguration {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SignatureConfiguration.class);
+    private static final int MIN_LENGTH = 32;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}");
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Signatures concordatSignatures(Environment environment) {
+        SignatureProperties properties = SignatureProperties.read(environment);
+        properties.secrets().forEach(SignatureConfiguration::validate);
+        if (!properties.secrets().isEmpty() && properties.acceptUnsigned()) {
+            LOG.warn("Unsigned calls are still accepted. Remove concordat.propagation.accept-unsigned once the metric"
+                    + " concordat.calls.unsigned has stopped growing");
+        }
+        return new Signatures(properties.secrets(), properties.acceptUnsigned(), InstantSource.system());
+    }
+
+    private static void validate(String secret) {
+        String remedy = "Generate a secret with 'openssl rand -hex 32', and give it to all services.";
+        // Spring binds a placeholder without a value as text, which would be a publicly known secret.
+        if (PLACEHOLDER.matcher(secret).find()) {
+            throw new InvalidSettingException(
+                    "concordat.propagation.secrets refers to a variable that is not set.", remedy);
+        }
+        if (secret.length() < MIN_LENGTH) {
+            throw new InvalidSettingException(
+                    "concordat.propagation.secrets has an entry of fewer than " + MIN_LENGTH + " characters.", remedy);
+        }
+    }
+
+    /** A coordinator on another machine shows that this is no developer's machine. */
+    static void warnIfExposed(Signatures signatures, boolean usesDiscovery, List<URI> coordinators) {
+        boolean local = !usesDiscovery
+                && coordinators.stream().allMatch(url -> LOOPBACK.matcher(String.valueOf(url.getHost()))
+                        .matches());
+        if (!local && !signatures.isEnabled()) {
+            LOG.warn(
+                    "Any client of this service can put its request into a transaction, which undoes its writes and keeps rows"
+                            + " locked. Set concordat.propagation.secrets, or remove the Concordat headers at the edge; see docs/security.md");
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SanitizingFunction.class)
+    static class ActuatorConfiguration {
+
+        @Bean
+        @Order(Ordered.HIGHEST_PRECEDENCE)
+        SecretSanitizer concordatSecretSanitizer(Environment environment) {
+            return new SecretSanitizer(SignatureProperties.read(environment).secrets());
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Keeps secrets out of Actuator's endpoints. */
+@NullMarked
+package dev.concordat.participant.internal.adapter.actuator;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+package dev.concordat.participant.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.adapter.actuator.SecretSanitizer;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.actuate.endpoint.SanitizableData;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+@ExtendWith(OutputCaptureExtension.class)
+class SignatureConfigurationTest {
+
+    private static final String SECRET = "s".repeat(32);
+
+    private static ApplicationContextRunner with(String secrets) {
+        return new ApplicationContextRunner()
+                .withUserConfiguration(SignatureConfiguration.class)
+                .withPropertyValues("concordat.propagation.secrets=" + secrets);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0123456789012345678901234567890, fewer than 32",
+        "${A_VARIABLE_WITH_A_LONG_NAME_THAT_IS_UNSET}, not set"
+    })
+    void weakSecretStopsTheStartAndIsNotShown(String secret, String problem, CapturedOutput log) {
+        with(SECRET + "," + secret)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining(problem));
+
+        assertThat(log.getAll()).doesNotContain(SECRET, secret);
+    }
+
+    @Test
+    void actuatorShowsNoValueThatContainsASecret() {
+        with(SECRET).run(context -> assertThat(Stream.of(SECRET, "app.jar --key=" + SECRET, "harmless")
+                        .map(value -> context.getBean(SecretSanitizer.class)
+                                .apply(new SanitizableData(null, "ANY", value))
+                                .getValue()))
+                .containsExactly(SanitizableData.SANITIZED_VALUE, SanitizableData.SANITIZED_VALUE, "harmless"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, false, false",
+        "localhost, false, false",
+        "[::1], false, false",
+        "coordinator.invalid, false, true",
+        "coordinator.invalid, true, false"
+    })
+    void warnsWithoutSecretsUnlessTheCoordinatorIsLocal(
+            String host, boolean hasSecret, boolean warns, CapturedOutput log) {
+        with(hasSecret ? SECRET : "")
+                .run(context -> SignatureConfiguration.warnIfExposed(
+                        context.getBean(Signatures.class), false, List.of(URI.create("http://" + host + ":8700"))));
+
+        assertThat(log.getAll().contains("Any client of this service")).isEqualTo(warns);
+    }
+}
