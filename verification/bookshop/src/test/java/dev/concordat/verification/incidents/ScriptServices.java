@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptServices implements AutoCloseable {
 
     static final int ROWS = 2_000;
+    static final String SECRET = UUID.randomUUID().toString();
 
     /** Libraries of the bookshop that would only slow the start down. */
     private static final Pattern UNUSED = Pattern.compile(
@@ -94,6 +96,7 @@ final class ScriptServices implements AutoCloseable {
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.single-transaction", "true");
         settings.put("concordat.strict", "true");
+        settings.put("concordat.propagation.secrets", SECRET);
         settings.putAll(extra);
         return ServiceProcess.start(
                 database.name() + "-" + port, jar, List.of(), settings, URI.create("http://127.0.0.1:" + port), reaper);

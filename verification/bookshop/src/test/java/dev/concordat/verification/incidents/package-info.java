@@ -1,2 +1,2 @@
-/** Everyday incidents with real processes: what they cost unrelated transactions, and what an operator sees. */
+/** Everyday incidents and untrusted callers, with real processes: what they cost, and what an operator sees. */
 package dev.concordat.verification.incidents;

@@ -13,8 +13,11 @@ import dev.concordat.participant.internal.transaction.branch.CallBranches;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
+import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
@@ -53,6 +56,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +65,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +118,29 @@ class GrpcCallsTest {
         }
 
         assertCommits();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aServerWithSecretsAcceptsOnlySignedCalls(boolean streams) throws IOException {
+        ScopePolicy signing = ScopePolicy.signing(new Signatures(List.of("secret"), false, InstantSource.system()));
+        IncomingCalls incoming =
+                SingleInstance.calls(STOCK, "alone", SingleInstance.calls(STOCK).holderLocator(), signing);
+        Channel channel = below(serve(
+                server -> server.intercept(new GrpcServerPropagation(() -> Optional.of(incoming))),
+                (request, response) -> Stock.respond(response, "read")));
+        Supplier<String> read = () -> streams
+                ? ClientCalls.blockingServerStreamingCall(channel, Stock.STREAM, CallOptions.DEFAULT, "")
+                        .next()
+                : call(channel, "");
+        BranchScope scope = BranchScope.current().orElseThrow();
+
+        scope.setPolicy(signing, false);
+        assertThat(read.get()).isEqualTo("read");
+
+        scope.setPolicy(ScopePolicy.DEFAULT, false);
+        assertThatThrownBy(read::get).hasMessageContaining("has no signature");
+        assertAborts("invalid-signature");
     }
 
     @Test

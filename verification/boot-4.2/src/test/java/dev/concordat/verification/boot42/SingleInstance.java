@@ -24,6 +24,11 @@ final class SingleInstance {
     }
 
     static IncomingCalls calls(ParticipantName participant, String instance, HolderLocator holders) {
+        return calls(participant, instance, holders, ScopePolicy.DEFAULT);
+    }
+
+    static IncomingCalls calls(
+            ParticipantName participant, String instance, HolderLocator holders, ScopePolicy policy) {
         return new IncomingCalls(
                 participant,
                 id -> id == null ? OwningCluster.STANDARD : null,
@@ -32,7 +37,7 @@ final class SingleInstance {
                 instance,
                 holders,
                 TransactionFeatures.of(),
-                ScopePolicy.DEFAULT,
+                policy,
                 new EarlierExecutions(),
                 new KnownHeaders());
     }

@@ -13,6 +13,8 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
@@ -20,6 +22,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -61,6 +64,8 @@ class DubboTest {
     private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;
     private static final GlobalTransactionOptions EARLY = DEFAULTS.withPrepare(Prepare.ON_RETURN);
 
+    private static final String SECRET = "concordat.propagation.secrets=" + UUID.randomUUID();
+
     private final List<AutoCloseable> started = new ArrayList<>();
     private Node shop;
     private Node stock;
@@ -84,7 +89,7 @@ class DubboTest {
         LocalPostgres server = own(LocalPostgres.start());
         URI coordinator = own(new InMemoryCoordinator("concordat")).url();
         Database items = server.createDatabase();
-        String[] settings = {"concordat.strict=true", "concordat.participant.drain=1m"};
+        String[] settings = {"concordat.strict=true", "concordat.participant.drain=1m", SECRET};
         stock = own(new Node("stock", items, coordinator, Node.Application.class, settings));
         otherStock = own(new Node("stock", items, coordinator, Node.Application.class, settings));
         facade = own(new Facade(stock.url("dubbo")));
@@ -95,6 +100,7 @@ class DubboTest {
                 Shop.class,
                 "concordat.strict=true",
                 "concordat.single-transaction=true",
+                SECRET,
                 "concordat.propagation.excluded-hosts=ids," + Stock.class.getName() + "/addUnique",
                 "stock.url=" + stock.url("tri")));
     }
@@ -125,6 +131,20 @@ class DubboTest {
         Stock remote = shop.refer(stock.url(protocol));
 
         assertAtomic(() -> remote.add(item), stock, item);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void anUnsignedCallIsRefusedAndAbortsDespiteAFallback(String protocol) {
+        Stock remote = shop.refer(stock.url(protocol));
+        Runnable unsigned = () -> {
+            BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true, true), false);
+            addIgnoringFailure(remote, "count");
+        };
+
+        assertAborts("invalid-signature", DEFAULTS, unsigned);
+        assertThatThrownBy(() -> commit(DEFAULTS.withSnapshot("stock"), unsigned))
+                .hasMessageContaining("has no signature");
     }
 
     @Test

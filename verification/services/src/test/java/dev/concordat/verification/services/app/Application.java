@@ -80,6 +80,7 @@ public class Application {
                         "spring.jpa.open-in-view=" + (service.access() == Access.JPA_OPEN_IN_VIEW),
                         "spring.threads.virtual.enabled=" + service.has(Setting.VIRTUAL_THREADS),
                         "concordat.strict=" + service.has(Setting.STRICT),
+                        "concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                         "concordat.one-phase-commit=" + service.has(Setting.ONE_PHASE_COMMIT),
                         "concordat.participant.snapshots=" + service.has(Setting.SNAPSHOTS))
                 .properties(properties)
