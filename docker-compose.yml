@@ -1,4 +1,5 @@
 # Three coordinators, the sample bank and its dependencies:
+# export TRANSACTION_SECRET=$(openssl rand -hex 32)
 # mvn -Dmaven.test.skip package && docker compose up --build
 # The ports are published on the loopback address only. The tokens are for this example: set your own.
 # Variable names are the property names in upper case, without dashes.
@@ -39,6 +40,7 @@ x-service-environment: &service-environment
   SPRING_DATASOURCE_PASSWORD: *password
   CONCORDAT_COORDINATOR_URLS: http://n1:8700,http://n2:8700,http://n3:8700
   CONCORDAT_COORDINATOR_TOKEN: *token
+  CONCORDAT_PROPAGATION_SECRETS: ${TRANSACTION_SECRET:?export a value from openssl rand -hex 32}
 
 x-after-database: &after-database
   postgres:
@@ -77,8 +79,8 @@ services:
 
   postgres:
     image: postgres:17
-    # PostgreSQL disables two-phase commit until this is set. Use at least the sum of the services' pool sizes.
-    command: ["postgres", "-c", "max_prepared_transactions=100"]
+    # PostgreSQL disables two-phase commit until this is set. docs/capacity.md shows how to size it.
+    command: ["postgres", "-c", "max_prepared_transactions=200"]
     environment:
       POSTGRES_USER: concordat
       POSTGRES_PASSWORD: *password
