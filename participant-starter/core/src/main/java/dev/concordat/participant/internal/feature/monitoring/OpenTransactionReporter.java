@@ -43,6 +43,8 @@ public final class OpenTransactionReporter {
                         scope.age().compareTo(MIN_AGE) >= 0 && !scope.timeLeft().isZero())
                 .sorted(Comparator.comparing(BranchScope::transaction))
                 .toList();
+        // An operator may abort it from now on, which a commit without the coordinators would contradict.
+        slow.forEach(scope -> scope.branches().requireTwoPhaseCommit());
         for (Cluster cluster : clusters.all()) {
             List<OpenReport.OpenTransaction> open = slow.stream()
                     .filter(scope -> clusters.get(scope.cluster()).id().equals(cluster.id()))

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.monitoring;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
 import dev.concordat.protocol.TransactionId;
@@ -33,8 +34,11 @@ public final class RunningTransactions implements TransactionFeature {
         }
     }
 
-    /** Returns those that have a branch or have made a call, and may therefore hold locks. */
+    /** Returns those that may hold locks and need a decision of the coordinators. */
     public Stream<BranchScope> scopes() {
-        return running.values().stream().filter(BranchScope::wasUsed);
+        return running.values().stream()
+                .filter(scope -> OnePhaseCommit.of(scope).isEmpty()
+                        ? scope.wasUsed()
+                        : scope.branches().calls().wasAnyOpened());
     }
 }

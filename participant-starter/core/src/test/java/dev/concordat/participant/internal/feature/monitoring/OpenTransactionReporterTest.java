@@ -15,6 +15,7 @@ import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.OpenReport;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OpenTransactionReporterTest {
 
@@ -80,5 +83,16 @@ class OpenTransactionReporterTest {
                                 "Checkout.pay",
                                 List.of("stock/i-7", "orders/i-1"))),
                         List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "3, false"})
+    void reportedTransactionCannotCommitInOnePhase(int seconds, boolean onePhase) {
+        BranchId branch = scope.branches().local().open();
+        nanos.set(Duration.ofSeconds(seconds).toNanos());
+
+        reporter.run();
+
+        assertThat(scope.branches().trySealForOnePhase(branch)).isEqualTo(onePhase);
     }
 }
