@@ -40,7 +40,7 @@ final class DoctorCommand implements ShellCommand {
                     .get("v1/participants", "participants")
                     .result()
                     .path("participants");
-            findings.addAll(SilentInstances.findings(participants, now));
+            findings.addAll(SilentInstances.findings(participants, session.transactions()::aborted, now));
             ClusterChecks.checkParticipants(
                             participants
                                     .valueStream()

@@ -25,7 +25,7 @@ public final class Monitoring {
     private static final List<Pattern> NO_METRICS = List.of(
             Pattern.compile("\"[^\"]*\""),
             Pattern.compile("\\[[^\\]]*\\]"),
-            Pattern.compile("\\bby\\s*\\([^)]*\\)"),
+            Pattern.compile("\\b(by|without)\\s*\\([^)]*\\)"),
             Pattern.compile("\\w+\\s*(=~|!=|!~|=)"),
             Pattern.compile("\\w+\\s*(?=\\()"),
             Pattern.compile("\\b(and|or|unless|by)\\b"),
@@ -78,6 +78,7 @@ public final class Monitoring {
         metrics.removeIf(name -> name.startsWith("concordat_prepared_")
                 || name.startsWith("concordat_outbox_")
                 || name.startsWith("concordat_purge_")
+                || name.startsWith("concordat_conversation_")
                 || name.startsWith("concordat_contextless_"));
         return metrics;
     }

@@ -77,6 +77,13 @@ public final class TransactionReader {
         return new TransactionListing(found, !(committing && aborting));
     }
 
+    /** Lists the newest aborted transactions that were created since then. */
+    public List<TransactionView> aborted(Instant since) {
+        List<TransactionView> found = new ArrayList<>();
+        list("status=aborted", since, MAX_UNFINISHED, found);
+        return found;
+    }
+
     /** Adds the matching transactions to {@code found}, and returns whether the list is complete. */
     private boolean list(String query, Instant since, int limit, List<TransactionView> found) {
         String after = "";
