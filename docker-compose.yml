@@ -1,5 +1,5 @@
 # Three coordinators, the sample bank and its dependencies:
-# export TRANSACTION_SECRET=$(openssl rand -hex 32)
+# echo "TRANSACTION_SECRET=$(openssl rand -hex 32)" >> .env
 # mvn -Dmaven.test.skip package && docker compose up --build
 # The ports are published on the loopback address only. The tokens are for this example: set your own.
 # Variable names are the property names in upper case, without dashes.
@@ -40,7 +40,7 @@ x-service-environment: &service-environment
   SPRING_DATASOURCE_PASSWORD: *password
   CONCORDAT_COORDINATOR_URLS: http://n1:8700,http://n2:8700,http://n3:8700
   CONCORDAT_COORDINATOR_TOKEN: *token
-  CONCORDAT_PROPAGATION_SECRETS: ${TRANSACTION_SECRET:?export a value from openssl rand -hex 32}
+  CONCORDAT_PROPAGATION_SECRETS: ${TRANSACTION_SECRET:?set it in .env to a value from openssl rand -hex 32}
 
 x-after-database: &after-database
   postgres:

@@ -27,8 +27,17 @@ class ValidatorsTest {
     }
 
     @Test
-    void composeReadsItsFile() throws IOException, InterruptedException {
-        assertThat(here("docker-compose").accepts(ROOT, "--file", "docker-compose.yml", "config", "--services"))
+    void composeReadsItsFile(@TempDir Path variables) throws IOException, InterruptedException {
+        Path secret = Files.writeString(variables.resolve("secret.env"), "TRANSACTION_SECRET=" + "s".repeat(32));
+        assertThat(here("docker-compose")
+                        .accepts(
+                                ROOT,
+                                "--env-file",
+                                secret.toString(),
+                                "--file",
+                                "docker-compose.yml",
+                                "config",
+                                "--services"))
                 .contains("history", "grafana");
     }
 

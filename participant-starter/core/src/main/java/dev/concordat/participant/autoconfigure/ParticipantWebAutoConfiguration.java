@@ -36,6 +36,7 @@ import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
@@ -75,7 +76,7 @@ class ParticipantWebAutoConfiguration {
     @Bean
     FilterRegistrationBean<RequestOriginFilter> concordatRequestOriginFilter(Signatures signatures) {
         FilterRegistrationBean<RequestOriginFilter> registration =
-                registration(new RequestOriginFilter(signatures), Ordered.HIGHEST_PRECEDENCE);
+                new FirstRegistration<>(new RequestOriginFilter(signatures));
         registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
         registration.setEnabled(signatures.isEnabled());
         return registration;
@@ -99,6 +100,15 @@ class ParticipantWebAutoConfiguration {
     @ConditionalOnMissingBean
     RefusalResolver concordatRefusalResolver() {
         return new RefusalResolver();
+    }
+
+    /** Also precedes the application's filters of the highest precedence. */
+    private static final class FirstRegistration<T extends Filter> extends FilterRegistrationBean<T>
+            implements PriorityOrdered {
+        FirstRegistration(T filter) {
+            super(filter);
+            setOrder(HIGHEST_PRECEDENCE);
+        }
     }
 
     private static <T extends Filter> FilterRegistrationBean<T> registration(T filter, int order) {

@@ -3,11 +3,13 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.adapter.actuator.SecretSanitizer;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -25,6 +27,7 @@ import org.springframework.core.env.Environment;
 class SignatureConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(SignatureConfiguration.class);
+    private static final String SECRETS = "concordat.propagation.secrets";
     private static final int MIN_LENGTH = 32;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}");
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
@@ -34,6 +37,13 @@ class SignatureConfiguration {
     static Signatures concordatSignatures(Environment environment) {
         SignatureProperties properties = SignatureProperties.read(environment);
         properties.secrets().forEach(SignatureConfiguration::validate);
+        if (properties.secrets().isEmpty()
+                && Stream.of(SECRETS, SECRETS + "[0]").anyMatch(environment::containsProperty)
+                && !TrainingRun.isActive()) {
+            throw new InvalidSettingException(
+                    SECRETS + " is empty, which would accept calls from any client.",
+                    "Give it a value, or remove the property.");
+        }
         if (!properties.secrets().isEmpty() && properties.acceptUnsigned()) {
             LOG.warn("Unsigned calls are still accepted. Remove concordat.propagation.accept-unsigned once the metric"
                     + " concordat.calls.unsigned has stopped growing");
@@ -45,12 +55,11 @@ class SignatureConfiguration {
         String remedy = "Generate a secret with 'openssl rand -hex 32', and give it to all services.";
         // Spring binds a placeholder without a value as text, which would be a publicly known secret.
         if (PLACEHOLDER.matcher(secret).find()) {
-            throw new InvalidSettingException(
-                    "concordat.propagation.secrets refers to a variable that is not set.", remedy);
+            throw new InvalidSettingException(SECRETS + " refers to a variable that is not set.", remedy);
         }
         if (secret.length() < MIN_LENGTH) {
             throw new InvalidSettingException(
-                    "concordat.propagation.secrets has an entry of fewer than " + MIN_LENGTH + " characters.", remedy);
+                    SECRETS + " has an entry of fewer than " + MIN_LENGTH + " characters.", remedy);
         }
     }
 

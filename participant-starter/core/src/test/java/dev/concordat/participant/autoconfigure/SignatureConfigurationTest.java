@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.internal.adapter.actuator.SecretSanitizer;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,11 @@ class SignatureConfigurationTest {
     }
 
     @Test
+    void emptyVariableDoesNotSwitchTheProtectionOff() {
+        with("").run(context -> assertThat(context).getFailure().hasMessageContaining("is empty"));
+    }
+
+    @Test
     void actuatorShowsNoValueThatContainsASecret() {
         with(SECRET).run(context -> assertThat(Stream.of(SECRET, "app.jar --key=" + SECRET, "harmless")
                         .map(value -> context.getBean(SecretSanitizer.class)
@@ -58,9 +64,10 @@ class SignatureConfigurationTest {
     })
     void warnsWithoutSecretsUnlessTheCoordinatorIsLocal(
             String host, boolean hasSecret, boolean warns, CapturedOutput log) {
-        with(hasSecret ? SECRET : "")
-                .run(context -> SignatureConfiguration.warnIfExposed(
-                        context.getBean(Signatures.class), false, List.of(URI.create("http://" + host + ":8700"))));
+        SignatureConfiguration.warnIfExposed(
+                new Signatures(hasSecret ? List.of(SECRET) : List.of(), false, InstantSource.system()),
+                false,
+                List.of(URI.create("http://" + host + ":8700")));
 
         assertThat(log.getAll().contains("Any client of this service")).isEqualTo(warns);
     }

@@ -36,20 +36,33 @@ class TenantEndpoint {
                 .build();
     }
 
-    /** Makes the container consume a form or a multipart body before the starter's filter runs. */
+    /** Makes the container consume a form, and reads an upload, before the starter's filter runs. */
     @Bean
     FilterRegistrationBean<Filter> earlyFilter() {
         FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
             request.setAttribute("language", request.getParameter("language"));
+            if ("text/csv".equals(request.getContentType())) {
+                request.setAttribute("upload", request.getInputStream().readAllBytes());
+            }
             chain.doFilter(request, response);
         });
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         return registration;
     }
 
+    @Bean
+    FilterRegistrationBean<Filter> tenantFilter() {
+        FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
+            request.setAttribute("tenant", request.getServerName());
+            chain.doFilter(request, response);
+        });
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+        return registration;
+    }
+
     @PostMapping("/tenant")
     String describe(HttpServletRequest request) {
-        return request.getRequestURL() + " " + request.getRemoteUser() + " "
+        return request.getAttribute("tenant") + " " + request.getRequestURL() + " " + request.getRemoteUser() + " "
                 + Arrays.toString(request.getParameterValues("amount")) + " " + request.getLocalPort();
     }
 }

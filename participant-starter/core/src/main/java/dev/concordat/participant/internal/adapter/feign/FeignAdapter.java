@@ -117,7 +117,7 @@ public final class FeignAdapter {
             whole.add(opened.get());
             Response response = exchange(opened.get(), client, request, options);
             Optional<Redirect> redirect =
-                    opened.get().isEnlisted() && options.isFollowRedirects() && hops < Redirect.MAX_HOPS
+                    opened.get().handlesRedirects() && options.isFollowRedirects() && hops < Redirect.MAX_HOPS
                             ? Redirect.of(
                                     request.httpMethod().name(),
                                     address,
@@ -146,7 +146,7 @@ public final class FeignAdapter {
         Response response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
             response = client.execute(
-                    withHeader(request, call, header), call.isEnlisted() ? withoutRedirects(options) : options);
+                    withHeader(request, call, header), call.handlesRedirects() ? withoutRedirects(options) : options);
         } catch (Throwable e) {
             call.onNoResponse(e.getClass().getSimpleName());
             throw e;

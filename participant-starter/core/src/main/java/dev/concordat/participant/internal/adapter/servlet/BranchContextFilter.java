@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.servlet;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
@@ -116,7 +117,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             if (isOnUnverifiedRoute(request)) {
                 call.markRouteUnverified();
             }
-            if (calls.signatures().isEnabled()) {
+            if (Signatures.isSigned(value)) {
                 call.markSignedFor(request.getServerName());
             }
             if (SAFE_METHODS.contains(request.getMethod())) {

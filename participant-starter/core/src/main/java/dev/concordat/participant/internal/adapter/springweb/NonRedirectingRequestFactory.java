@@ -2,6 +2,8 @@ package dev.concordat.participant.internal.adapter.springweb;
 
 import dev.concordat.participant.internal.support.Closing;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +57,8 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
     }
 
     ClientHttpResponse execute(DeferredRequest request) throws IOException {
-        if (request.getHeaders().getFirst(TransactionHeader.NAME) == null) {
+        if (request.getHeaders().getFirst(TransactionHeader.NAME) == null
+                && !Signatures.isSigned(request.getHeaders().getFirst(ReadOnlyHeader.NAME))) {
             return request.send(configured);
         }
         if (!canDisableRedirects()) {

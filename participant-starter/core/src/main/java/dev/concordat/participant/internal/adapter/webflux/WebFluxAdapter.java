@@ -156,10 +156,10 @@ public final class WebFluxAdapter {
                 .doOnNext(response -> inner.onReturn());
         ExchangeFunction marked = removingCopies(copies.withAdapterHeader(Map.of(call.headerName(), header)), next);
         return send(call, header, whole, request, call.isEnlisted() ? below : marked)
-                .contextWrite(context -> call.isEnlisted()
+                .contextWrite(context -> call.handlesRedirects()
                         ? context.put(NonRedirectingConnector.CallMarker.class, redirectState)
-                                .put(InnermostFilter.KEY, innermost)
                         : context)
+                .contextWrite(context -> call.isEnlisted() ? context.put(InnermostFilter.KEY, innermost) : context)
                 .doOnNext(response -> {
                     if (!inner.isUsed()) {
                         whole.checkRepeat(call, request.method().name(), request.url(), request::body);

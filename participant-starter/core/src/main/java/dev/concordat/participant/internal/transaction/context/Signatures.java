@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** Signs and verifies the request headers that propagate a context, as docs/contract.md specifies. Thread-safe. */
 public final class Signatures {
@@ -71,6 +72,11 @@ public final class Signatures {
 
     public boolean isEnabled() {
         return !keys.isEmpty();
+    }
+
+    /** Whether a value that this starter has formatted has a signature, which must reach no other host. */
+    public static boolean isSigned(@Nullable String value) {
+        return value != null && value.contains(";" + SIGNATURE + "=");
     }
 
     /** Returns the value of this header with a signature, or unchanged if there are no secrets. */

@@ -44,6 +44,9 @@ record ContextlessRead(BranchScope scope, CallTarget target, Signatures signatur
 
     @Override
     public BranchRefusedException onAbort(AbortHeader abort) {
+        if (abort.reason().equals(Signatures.REFUSAL)) {
+            return new ReadOnlyCall(scope, target, true).onAbort(abort);
+        }
         return CallOpener.reject(
                 scope,
                 "stray-thread",

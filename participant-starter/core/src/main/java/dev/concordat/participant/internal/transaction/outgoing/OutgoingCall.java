@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
@@ -42,6 +43,11 @@ public sealed interface OutgoingCall extends CallAttempt
     /** Whether the call has a branch, so that its response carries votes. */
     default boolean isEnlisted() {
         return false;
+    }
+
+    /** Whether the client must leave redirects to its adapter, because it would lose the votes or take the signature along. */
+    default boolean handlesRedirects() {
+        return isEnlisted() || Signatures.isSigned(header());
     }
 
     /** Returns the name of the request header. */

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.SnapshotHeader;
@@ -44,14 +45,19 @@ public record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarge
      */
     public static Optional<OutgoingCall> openBelowBalancer(
             CallOpener calls, @Nullable BranchScope scope, URI address, @Nullable String marker) {
+        if (marker == null || scope == null || !calls.isUnlisted(address)) {
+            return Optional.empty();
+        }
         KnownHeaders known = calls.knownHeaders();
-        return marker != null
-                        && scope != null
-                        && scope.snapshot().isPresent()
-                        && calls.isUnlisted(address)
-                        && (!known.contains(marker) || known.isBeingSent(scope, marker))
-                ? open(scope, CallTarget.of(address), HostRules.Mode.LISTED, calls.acceptsStubs())
-                : Optional.empty();
+        // A signed marker that no outer client is sending is left from before a redirect.
+        boolean signed = Signatures.isSigned(marker);
+        if ((signed || known.contains(marker)) && !known.isBeingSent(scope, marker)) {
+            return Optional.empty();
+        }
+        if (scope.snapshot().isPresent()) {
+            return open(scope, CallTarget.of(address), HostRules.Mode.LISTED, calls.acceptsStubs());
+        }
+        return signed ? Optional.of(new ReadOnlyCall(scope, CallTarget.of(address), true)) : Optional.empty();
     }
 
     @Override
