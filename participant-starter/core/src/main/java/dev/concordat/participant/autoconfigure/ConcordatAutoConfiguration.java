@@ -99,6 +99,7 @@ class ConcordatAutoConfiguration {
     }
 
     @Bean
+    @ConditionalOnMissingBean(name = "concordatExposureCheck")
     SmartInitializingSingleton concordatExposureCheck(
             Signatures signatures, CoordinatorServiceProperties service, ConcordatProperties properties) {
         return () -> SignatureConfiguration.warnIfExposed(

@@ -74,6 +74,7 @@ class ParticipantWebAutoConfiguration {
 
     /** Runs first, because any filter may select a tenant by the host, or check the client's address. */
     @Bean
+    @ConditionalOnMissingBean(name = "concordatRequestOriginFilter")
     FilterRegistrationBean<RequestOriginFilter> concordatRequestOriginFilter(Signatures signatures) {
         FilterRegistrationBean<RequestOriginFilter> registration =
                 new FirstRegistration<>(new RequestOriginFilter(signatures));
