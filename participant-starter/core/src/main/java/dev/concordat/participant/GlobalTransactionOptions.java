@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
  * @param propagation how to treat an existing global transaction
- * @param rollbackFor exceptions that abort, in addition to {@link RuntimeException} and {@link Error}
+ * @param rollbackFor exceptions that abort, in addition to {@link RuntimeException}, {@link Error}, those on which the
+ *     application's {@code @Transactional} rolls back, and an {@code ExecutionException} whose cause aborts. In a saga
+ *     and with {@code concordat.single-transaction}, all exceptions abort.
  * @param noRollbackFor exceptions that do not abort; the closest match wins
  * @param tolerateLostCalls whether to commit although a call got no usable response
  * @param prepare when participants prepare
@@ -55,7 +57,7 @@ public record GlobalTransactionOptions(
             false);
 
     /**
-     * Creates options that prepare as {@code concordat.prepare} specifies, unless they are a copy.
+     * Creates options with {@link Prepare#DEFAULT}, unless they are a copy.
      *
      * @deprecated A copy can lose options. Use the {@code with} methods of {@link #DEFAULTS} or of the original.
      */
@@ -141,7 +143,7 @@ public record GlobalTransactionOptions(
         return expose(noRollbackFor);
     }
 
-    /** Returns the exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
+    /** Returns the exceptions that abort, in addition to the defaults of {@link GlobalTransactional#rollbackFor()}. */
     @Override
     public List<Class<? extends Throwable>> rollbackFor() {
         return expose(rollbackFor);

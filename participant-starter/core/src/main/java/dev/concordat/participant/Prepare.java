@@ -4,7 +4,7 @@ package dev.concordat.participant;
 public enum Prepare {
     /**
      * Uses {@link #ON_REQUEST} with {@code concordat.single-transaction}, and otherwise {@code concordat.prepare}, which
-     * defaults to {@link #ON_RETURN}.
+     * defaults to {@link #ON_RETURN}. A saga always uses {@code concordat.prepare}.
      */
     DEFAULT,
 

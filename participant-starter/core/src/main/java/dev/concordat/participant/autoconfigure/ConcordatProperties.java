@@ -19,7 +19,7 @@ import org.springframework.boot.sql.init.DatabaseInitializationMode;
  * @param awaitCompletion Maximum time that a method waits after the decision until all databases show the commit. With
  *     0, a read-modify-write right after the commit can lose an update.
  * @param prepare Default prepare mode of transactions that begin here: on-return, or on-request so that later calls see
- *     earlier writes. concordat.single-transaction overrides it.
+ *     earlier writes. concordat.single-transaction overrides it, except in sagas.
  * @param coordinator connection to the coordinators
  * @param participant how this service participates
  * @param propagation which hosts receive the global transaction
@@ -83,10 +83,11 @@ public record ConcordatProperties(
      *     are not atomic.
      * @param slotReserve Number of free prepared-transaction slots at which new branches are rejected.
      * @param slotWait Maximum wait for a prepared-transaction slot before the call fails with 503.
-     * @param prepare Prepare mode of this service if the initiator requests none: on-return, or on-request to keep the
-     *     local transaction open for later calls.
+     * @param prepare Prepare mode of this service: on-return follows the initiator, and on-request keeps the local
+     *     transaction open for later calls, even if the initiator has selected on-return.
      * @param maxHeld Maximum open conversations per database on this instance. Further ones wait. Defaults to half
-     *     the connection pool, plus a reserve for transactions that hold a connection elsewhere.
+     *     the connection pool, plus a reserve for transactions that hold a connection elsewhere. Never exceeds the
+     *     pool size minus one.
      * @param drain Maximum time that a graceful shutdown waits for open conversations and prepared branches.
      * @param leaseTtl Lifetime of this instance's registration.
      * @param leaseInterval Interval at which the registration is renewed.
