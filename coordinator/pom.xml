@@ -246,6 +246,7 @@
           <include>managed-platforms.md</include>
           <include>metrics.md</include>
           <include>mysql.md</include>
+          <include>old-releases.md</include>
           <include>operations.md</include>
           <include>performance.md</include>
           <include>postgresql.md</include>
