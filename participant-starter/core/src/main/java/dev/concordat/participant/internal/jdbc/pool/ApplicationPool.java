@@ -36,6 +36,11 @@ public interface ApplicationPool {
         return Duration.ZERO;
     }
 
+    /** Returns the interval at which idle connections are pinged; zero if it is unknown, or they are not. */
+    default Duration keepalive() {
+        return Duration.ZERO;
+    }
+
     /** Returns how long a request may wait for a connection. */
     default Duration connectionTimeout() {
         return Duration.ofSeconds(30);

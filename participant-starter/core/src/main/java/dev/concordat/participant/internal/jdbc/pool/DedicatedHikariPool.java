@@ -26,6 +26,9 @@ final class DedicatedHikariPool extends HikariDataSource implements DedicatedPoo
         if (!application.maxLifetime().isZero()) {
             pool.setMaxLifetime(application.maxLifetime().toMillis());
         }
+        if (!application.keepalive().isZero()) {
+            pool.setKeepaliveTime(application.keepalive().toMillis());
+        }
         // Callers retry, so an unreachable database must not block their threads for long.
         pool.setConnectionTimeout(Math.min(
                 application.connectionTimeout().toMillis(),

@@ -84,6 +84,11 @@ record HikariPool(HikariDataSource pool) implements ApplicationPool {
     }
 
     @Override
+    public Duration keepalive() {
+        return Duration.ofMillis(pool.getKeepaliveTime());
+    }
+
+    @Override
     public Duration connectionTimeout() {
         return Duration.ofMillis(pool.getConnectionTimeout());
     }

@@ -77,12 +77,14 @@ class PhaseTwoPoolTest {
     @Test
     void poolIsSmallAndWaitsNoLongerThanACallback() {
         application.setMaxLifetime(60_000);
+        application.setKeepaliveTime(30_000);
         try (PhaseTwoPool database = database()) {
             HikariDataSource own = pool(database);
 
             assertThat(own.getPoolName()).isEqualTo("concordat-phase-two-orders");
             assertThat(own.getMaximumPoolSize()).isEqualTo(3);
             assertThat(own.getMinimumIdle()).isZero();
+            assertThat(own.getKeepaliveTime()).isEqualTo(30_000);
             assertThat(own.getMaxLifetime()).isEqualTo(60_000);
             assertThat(own.getConnectionTimeout()).isEqualTo(TIMEOUT.toMillis());
             assertThat(own.getInitializationFailTimeout()).isNegative();
