@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class HeldConnection {
     private final Connection connection;
     private final HeldSession session;
     private final ReentrantLock lock = new ReentrantLock();
+    private final AtomicBoolean rolledBack = new AtomicBoolean();
 
     HeldConnection(BranchTransaction transaction, BorrowedConnection borrowed, HeldSession session) {
         this.transaction = transaction;
@@ -64,6 +66,10 @@ final class HeldConnection {
 
     /** Cancels any statement that another thread is running, rolls back, and releases the connection. */
     void rollBack() {
+        // The timer and a vote can both get here, and the connection may have its next borrower by the second time.
+        if (rolledBack.getAndSet(true)) {
+            return;
+        }
         transaction.onEnd();
         boolean locked = false;
         try {

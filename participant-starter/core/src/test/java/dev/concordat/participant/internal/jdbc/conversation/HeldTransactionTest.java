@@ -13,6 +13,7 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
@@ -25,6 +26,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -143,5 +145,19 @@ class HeldTransactionTest {
 
         assertThat(held.vote().vote()).isEqualTo(Vote.PREPARED);
         assertThat(held.vote().vote()).isEqualTo(Vote.PREPARED);
+    }
+
+    @Test
+    void secondRollbackLeavesTheReleasedConnectionAlone() throws SQLException {
+        BorrowedConnection borrowed = mock();
+        when(borrowed.connection()).thenReturn(mock());
+        HeldSession session = mock();
+        when(session.state()).thenReturn(SessionState.INITIAL);
+        HeldConnection connection = new HeldConnection(transaction, borrowed, session);
+
+        connection.rollBack();
+        connection.rollBack();
+
+        verify(borrowed).close();
     }
 }
