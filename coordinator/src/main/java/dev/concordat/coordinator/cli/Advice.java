@@ -66,6 +66,12 @@ final class Advice {
                         Steps.isToBeCancelled(view, branch) && isRejected(branch)
                                 ? ofFailedCancel(view.transaction(), branch)
                                 : ofUndelivered(view.transaction(), branch)));
+        if (steps.isEmpty()
+                && view.status().equals("aborted")
+                && view.branches().stream().anyMatch(branch -> branch.instance() != null)) {
+            return List.of(
+                    NextStep.of("Nothing, unless its rows are still locked. To find a frozen instance:", "doctor"));
+        }
         return steps.isEmpty() ? List.of(NextStep.of("Nothing: it has ended.")) : steps;
     }
 

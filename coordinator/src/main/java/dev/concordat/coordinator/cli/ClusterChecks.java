@@ -156,8 +156,8 @@ final class ClusterChecks {
                 "No instance of it is up, and it owes " + pluralize(backlog.branches(), "branch") + ", the oldest for "
                         + describeWait(backlog, now),
                 NextStep.of(
-                        "Start it: it registers automatically and receives its pending decisions. If it cannot be"
-                                + " restarted, see the oldest:",
+                        "Start it: it registers automatically and receives its pending decisions. If it is frozen, stop it first."
+                                + " If it cannot be" + " restarted, see the oldest:",
                         "show",
                         backlog.oldest()));
     }

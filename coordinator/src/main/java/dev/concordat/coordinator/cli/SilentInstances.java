@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.audit.rules.Severity;
 import dev.concordat.protocol.TransactionView;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,17 @@ final class SilentInstances {
     private static final Duration LEASE = Duration.ofSeconds(15);
 
     private SilentInstances() {}
+
+    /** Queries the coordinators, and returns the instances that are known to have held a transaction. */
+    static List<ClusterFinding> warnings(Session session) {
+        JsonNode participants = session.coordinators()
+                .get("v1/participants", "participants")
+                .body()
+                .path("participants");
+        return findings(participants, session.transactions()::aborted, session.now()).stream()
+                .filter(finding -> finding.severity() == Severity.WARNING)
+                .toList();
+    }
 
     /** {@code abortedSince} lists the aborted transactions that were created since a time. */
     static List<ClusterFinding> findings(
@@ -43,12 +55,13 @@ final class SilentInstances {
     /** Another instance acknowledges the abort of a branch whose holder is silent, so that proves nothing about its locks. */
     private static ClusterFinding finding(String participant, JsonNode instance, List<TransactionView> aborted) {
         String name = instance.path("instance").asString("");
+        String url = instance.path("url").asString("");
         Optional<TransactionView> held = aborted.stream()
                 .filter(view ->
                         view.decidedAt() != null && view.decidedAt().plus(LEASE).isAfter(expiry(instance)))
                 .filter(view -> view.branches().stream().anyMatch(branch -> name.equals(branch.instance())))
                 .findFirst();
-        String text = "Instance " + name + " has stopped renewing its lease"
+        String text = "Instance " + name + (url.isEmpty() ? "" : " at " + url) + " has stopped renewing its lease"
                 + held.map(view -> " while it held " + view.transaction()).orElse("")
                 + ". If it is frozen or unreachable, its locks stay until its database ends its transactions.";
         NextStep step = NextStep.of("If the process still exists, stop it.");

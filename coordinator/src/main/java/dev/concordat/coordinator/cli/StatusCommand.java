@@ -75,6 +75,9 @@ final class StatusCommand implements ShellCommand {
         List<ClusterFinding> findings = new ArrayList<>(ClusterChecks.checkNodes(cluster, now));
         findings.addAll(ClusterChecks.checkBacklogs(waiting, now));
         findings.addAll(undecidedTransactions.findings(now));
+        if (cluster.leader() != null) {
+            findings.addAll(SilentInstances.warnings(session));
+        }
         findings.sort(ClusterFinding.WORST_FIRST);
         Verdict verdict = ClusterReport.verdict(findings);
         return new StatusResult(

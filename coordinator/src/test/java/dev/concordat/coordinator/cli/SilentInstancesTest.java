@@ -37,6 +37,6 @@ class SilentInstancesTest {
                 .singleElement()
                 .returns(expected, ClusterFinding::severity)
                 .asString()
-                .contains("Instance silent ");
+                .contains("Instance silent at b ");
     }
 }

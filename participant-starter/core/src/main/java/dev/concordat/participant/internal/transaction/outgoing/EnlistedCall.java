@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -223,7 +224,9 @@ public final class EnlistedCall implements OutgoingCall {
 
     @Override
     public BranchRefusedException onAbort(AbortHeader abort) {
-        scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), abort.cause()));
+        // A refusal does not name its service, because any client can receive it.
+        String where = abort.reason().equals(Signatures.REFUSAL) ? "at " + callee() + ", " : "";
+        scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), where + abort.cause()));
         return new BranchRefusedException(
                 scope.transaction(), "the call to " + CallTarget.of(address) + " failed: " + abort.cause());
     }
