@@ -139,7 +139,8 @@ final class Advice {
                     + " belongs to another cluster: set concordat.cluster-id to the same in coordinators and"
                     + " services.";
         } else {
-            advice = "Start " + participant + " if it is down, and fix the cause of the error.";
+            advice = "Start " + participant
+                    + " if it is down, and fix the cause of the error. The command doctor finds a frozen instance.";
         }
         NextStep retry = NextStep.of(
                 "Branch " + branch.branch() + ": " + advice

@@ -50,7 +50,7 @@ record CutCheck(Observation node, Function<String, Consent> consents) {
                 }
             } else if (running.stream().allMatch(instance -> consentOf(instance) == Consent.NOT_POLLING)) {
                 return CutFailure.retryable(
-                        "Participant '" + name + "' is not polling for orders: try again when it is up.");
+                        "Participant '" + name + "' is not polling the coordinators: try again when it is up.");
             } else if (named) {
                 return CutFailure.permanent("Participant '" + name
                         + "' has not consented to snapshots: set concordat.participant.snapshots=true there."

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -288,6 +289,32 @@ class OperatorShellTest {
                 """.formatted(id)).json();
 
         assertThat(response.findValuesAsString("outcome")).containsExactly("pending", "abort");
+    }
+
+    @Test
+    void statusAndDoctorNameASilentHolderThatNoSiblingReplaces() {
+        String id = node.newId().value();
+        String lease = "/v1/participants/frozen/instances/f1";
+        node.send(
+                "PUT",
+                lease,
+                "{\"channel\":\"f1\",\"ttl\":\"PT1S\"}",
+                "Content-Type",
+                "application/json",
+                "Authorization",
+                "Bearer 0perator");
+        node.post(
+                "/v1/transactions/" + id + "/abort",
+                "{\"branches\":[{\"branch\":\"1\",\"participant\":\"frozen\",\"instance\":\"f1\"}]}");
+
+        try {
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(List.of(run("status"), run("doctor")))
+                    .allSatisfy(result -> assertThat(result.out().replaceAll("\\s+", " "))
+                            .contains("Instance f1 has stopped renewing its lease while it held " + id)));
+        } finally {
+            run("resolve", id, "1", "--outcome=aborted", "--reason=the process was stopped");
+            node.send("DELETE", lease, "", "Authorization", "Bearer 0perator");
+        }
     }
 
     @Test

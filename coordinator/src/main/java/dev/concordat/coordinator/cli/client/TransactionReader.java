@@ -77,9 +77,10 @@ public final class TransactionReader {
         return new TransactionListing(found, !(committing && aborting));
     }
 
-    /** Lists the newest aborted transactions that were created since then. */
+    /** Lists the newest aborting and aborted transactions that were created since then. */
     public List<TransactionView> aborted(Instant since) {
         List<TransactionView> found = new ArrayList<>();
+        list("status=aborting", since, MAX_UNFINISHED, found);
         list("status=aborted", since, MAX_UNFINISHED, found);
         return found;
     }

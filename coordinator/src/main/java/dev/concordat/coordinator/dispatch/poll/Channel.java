@@ -126,7 +126,7 @@ final class Channel {
                         pendingOrder,
                         pendingOrder.sent
                                 ? new CallResult.NoResponse("the instance closed its connection before it sent results")
-                                : new CallResult.NotReached("the instance is not polling for orders"));
+                                : new CallResult.NotReached("the instance is not polling the coordinators"));
             } else if (now >= pendingOrder.deadline) {
                 complete(
                         pendingOrder,
