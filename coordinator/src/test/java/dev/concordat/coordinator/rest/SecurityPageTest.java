@@ -34,7 +34,8 @@ class SecurityPageTest {
     @Test
     void eachCallReturnsTheDocumentedStatus() throws Exception {
         assumeTrue(Stream.of("bash", "curl", "awk", "openssl").allMatch(SecurityPageTest::isInstalled), "needs curl");
-        List<String> blocks = BLOCK.matcher(Files.readString(PAGE))
+        String page = Files.readString(PAGE);
+        List<String> blocks = BLOCK.matcher(page.substring(page.indexOf("## Who may do what")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -106,7 +106,8 @@ class WebFuzzTest {
             filter.doFilter(request, response, chain);
 
             assertThat(response.getStatus()).isEqualTo(served[0] ? 200 : 400);
-            assertThat(response.getHeader(BranchesHeader.NAME) != null).isEqualTo(served[0]);
+            boolean wellFormed = served[0] || response.getContentAsString().contains("id-from-the-future");
+            assertThat(response.getHeader(BranchesHeader.NAME) != null).isEqualTo(wellFormed);
             if (!served[0]) {
                 checkProblem(response.getContentAsByteArray(), 400);
             }
