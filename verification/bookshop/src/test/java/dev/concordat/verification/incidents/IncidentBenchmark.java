@@ -53,7 +53,7 @@ class IncidentBenchmark {
         sites.add(new IncidentSite(Release.of("0.6"), MINIMUM_SLOTS, DEFAULTS));
         sites.add(new IncidentSite(null, MINIMUM_SLOTS, DEFAULTS));
         sites.add(new IncidentSite(null, 200, RECOMMENDED));
-        warmUp(150);
+        warmUp(400);
 
         System.out.println(
                 "| failed / late / sent | 0.6.0 | this version | with the recommended values |\n|---|---|---|---|");
@@ -65,6 +65,7 @@ class IncidentBenchmark {
                 "a hot row is held for 300 ms, four times a second",
                 site -> beside(
                         site, 20, new SteadyLoad(4, () -> site.order("hot", call(site.stockUrl, 1), "sleep 300"))));
+        measure("64 orders arrive at once", IncidentBenchmark::burst);
         measure("the coordinator pauses for 6 s, at twice the load", IncidentBenchmark::pauseCoordinator);
         measure("a stock instance is frozen, and leaves nginx after 3 s", IncidentBenchmark::freezeStock);
         measure("an initiator is killed, and one order a second wants its row", IncidentBenchmark::killInitiator);
@@ -94,6 +95,15 @@ class IncidentBenchmark {
                 .map(site -> CompletableFuture.supplyAsync(() -> action.apply(site), threads))
                 .toList();
         return running.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** Needs the most slots for prepared transactions. Such orders queue, so only failures count. */
+    private static String burst(IncidentSite site) {
+        List<CompletableFuture<String>> orders =
+                Stream.generate(() -> site.order("order")).limit(64).toList();
+        return orders.stream()
+                        .filter(order -> !order.join().equals(ScriptApplication.COMMITTED))
+                        .count() + " / – / " + orders.size();
     }
 
     private static String pauseCoordinator(IncidentSite site) {
