@@ -183,6 +183,7 @@ class IncidentBenchmark {
         return load.finish();
     }
 
+    /** Sets the duration of an incident or a measurement. No assertion depends on it. */
     private static void sleep(int seconds) {
         try {
             Thread.sleep(Duration.ofSeconds(seconds));

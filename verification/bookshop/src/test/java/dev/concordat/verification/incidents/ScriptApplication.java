@@ -76,6 +76,7 @@ class ScriptApplication {
         }
     }
 
+    /** The step {@code sleep} simulates a slow third party in the benchmark. Tests use {@code pause}. */
     private void execute(String step) {
         String[] words = step.split(" ", 2);
         try {
