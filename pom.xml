@@ -37,28 +37,15 @@
     <!-- Services run on 25; protocol and the starter override this with 17, the baseline of Spring Boot 4. -->
     <java.version>25</java.version>
     <jdk.range>[25,)</jdk.range>
-    <!-- Modules that no application depends on set this to true, and sources-jar.phase to none. -->
+    <!-- Modules that no application depends on set this to true. -->
     <maven.install.skip>false</maven.install.skip>
+    <maven.source.skip>${maven.install.skip}</maven.source.skip>
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
 
-    <!-- Maven prints two lines even for a step that is skipped, but ignores a step whose phase does not exist. So the
-         phases are properties, and the profiles "without-..." unbind the steps that a module has no files for. -->
-    <toolchain.phase>${phase.prefix}validate</toolchain.phase>
-    <format.phase>none</format.phase>
-    <resources.phase>${phase.prefix}process-resources</resources.phase>
-    <compile.phase>${phase.prefix}compile</compile.phase>
-    <test-resources.phase>${test-phase.prefix}process-test-resources</test-resources.phase>
-    <test-compile.phase>${test-phase.prefix}test-compile</test-compile.phase>
-    <unit-test.phase>${test-phase.prefix}test</unit-test.phase>
-    <jar.phase>${phase.prefix}package</jar.phase>
-    <sources-jar.phase>package</sources-jar.phase>
-    <!-- A module that the regular build leaves out sets phase.prefix to long.prefix, which unbinds all its steps, or
-         test-phase.prefix to unbind only its tests. Such a module stays in the reactor, so that -pl can select it, and
-         the profiles that need it empty long.prefix. -->
-    <phase.prefix></phase.prefix>
-    <test-phase.prefix>${phase.prefix}</test-phase.prefix>
-    <long.prefix>never-</long.prefix>
+    <spotless.check.skip>true</spotless.check.skip>
+    <!-- A module whose tests the regular build leaves out sets maven.test.skip to this. -->
+    <long.skip>true</long.skip>
 
     <!-- Test output goes to files in target/*-reports, and the console gets the totals and failures of each module. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -96,8 +83,8 @@
     <fuzz.inputs>300</fuzz.inputs>
     <!-- Whether the sample and the bookshop's coordinator start without the AOT caches of a training run. -->
     <training.skip>true</training.skip>
-    <!-- Profiles that are run with -q set this to initialize, which prints each module's name. -->
-    <progress.phase>none</progress.phase>
+    <!-- Profiles that are run with -q set this to false, which prints each module's name. -->
+    <progress.skip>true</progress.skip>
     <unit.forks>1</unit.forks>
     <!-- How long the coordinators are unreachable in RestartWithMigrationIT. -->
     <away.millis>2000</away.millis>
@@ -366,30 +353,6 @@
       <plugins>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-resources-plugin</artifactId>
-          <executions>
-            <execution>
-              <id>default-resources</id>
-              <phase>${resources.phase}</phase>
-            </execution>
-            <execution>
-              <id>default-testResources</id>
-              <phase>${test-resources.phase}</phase>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-jar-plugin</artifactId>
-          <executions>
-            <execution>
-              <id>default-jar</id>
-              <phase>${jar.phase}</phase>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <configuration>
             <fork>true</fork>
@@ -446,7 +409,6 @@
           <executions>
             <execution>
               <id>default-compile</id>
-              <phase>${compile.phase}</phase>
               <configuration>
                 <compilerArgs combine.children="append">
                   <arg>${main.checks}</arg>
@@ -455,7 +417,6 @@
             </execution>
             <execution>
               <id>default-testCompile</id>
-              <phase>${test-compile.phase}</phase>
               <configuration>
                 <compilerArgs combine.children="append">
                   <arg>${test.checks}</arg>
@@ -489,12 +450,6 @@
               <disable>${tests.totals-only}</disable>
             </statelessTestsetInfoReporter>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-test</id>
-              <phase>${unit-test.phase}</phase>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -522,12 +477,6 @@
               <disable>${tests.totals-only}</disable>
             </statelessTestsetInfoReporter>
           </configuration>
-          <executions>
-            <execution>
-              <id>default</id>
-              <phase>${test-phase.prefix}integration-test</phase>
-            </execution>
-          </executions>
         </plugin>
         <!-- PIT does not support toolchains: mutation.jvm runs the tests, and must be Java 25 for the coordinator. -->
         <plugin>
@@ -603,7 +552,6 @@
         <version>${toolchains-plugin.version}</version>
         <executions>
           <execution>
-            <phase>${toolchain.phase}</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -624,11 +572,12 @@
         <executions>
           <execution>
             <id>progress</id>
-            <phase>${progress.phase}</phase>
+            <phase>initialize</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${progress.skip}</skip>
               <executable>echo</executable>
               <arguments>
                 <argument>Building ${project.name}</argument>
@@ -642,7 +591,6 @@
         <artifactId>maven-source-plugin</artifactId>
         <executions>
           <execution>
-            <phase>${sources-jar.phase}</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -666,7 +614,7 @@
         <executions>
           <execution>
             <id>format-check</id>
-            <phase>${format.phase}</phase>
+            <phase>process-sources</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -677,49 +625,11 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>without-sources</id>
-      <activation><file><missing>${basedir}/src</missing></file></activation>
-      <properties>
-        <toolchain.phase>none</toolchain.phase>
-        <sources-jar.phase>none</sources-jar.phase>
-      </properties>
-    </profile>
-    <profile>
-      <id>without-main</id>
-      <activation><file><missing>${basedir}/src/main</missing></file></activation>
-      <properties>
-        <compile.phase>none</compile.phase>
-        <jar.phase>none</jar.phase>
-      </properties>
-    </profile>
-    <profile>
-      <id>without-resources</id>
-      <activation><file><missing>${basedir}/src/main/resources</missing></file></activation>
-      <properties>
-        <resources.phase>none</resources.phase>
-      </properties>
-    </profile>
-    <profile>
-      <id>without-tests</id>
-      <activation><file><missing>${basedir}/src/test</missing></file></activation>
-      <properties>
-        <test-compile.phase>none</test-compile.phase>
-        <unit-test.phase>none</unit-test.phase>
-      </properties>
-    </profile>
-    <profile>
-      <id>without-test-resources</id>
-      <activation><file><missing>${basedir}/src/test/resources</missing></file></activation>
-      <properties>
-        <test-resources.phase>none</test-resources.phase>
-      </properties>
-    </profile>
     <!-- mvn -q -Pdemo: builds without tests, lint and sources jars, then runs the demo in sample-bank/demo. -->
     <profile>
       <id>demo</id>
       <properties>
-        <progress.phase>initialize</progress.phase>
+        <progress.skip>false</progress.skip>
         <maven.test.skip>true</maven.test.skip>
         <javac.lint>none</javac.lint>
         <javac.doclint>none</javac.doclint>
@@ -734,8 +644,7 @@
       <id>artifacts</id>
       <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
       <properties>
-        <progress.phase>initialize</progress.phase>
-        <long.prefix></long.prefix>
+        <progress.skip>false</progress.skip>
       </properties>
     </profile>
     <!-- mvn -DskipTests package: compiles every module and its tests. -->
@@ -743,7 +652,7 @@
       <id>compile-all</id>
       <activation><property><name>skipTests</name></property></activation>
       <properties>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
       </properties>
     </profile>
     <!-- mvn -Pquick test: the format check, Error Prone and NullAway on main code, and the in-memory tests with few seeds;
@@ -751,10 +660,10 @@
     <profile>
       <id>quick</id>
       <properties>
-        <progress.phase>initialize</progress.phase>
+        <progress.skip>false</progress.skip>
         <skipITs>true</skipITs>
-        <long.prefix></long.prefix>
-        <format.phase>process-sources</format.phase>
+        <long.skip>false</long.skip>
+        <spotless.check.skip>false</spotless.check.skip>
         <main.checks>${error-prone}</main.checks>
         <lint.excluded></lint.excluded>
       </properties>
@@ -791,10 +700,10 @@
       <id>lint</id>
       <properties>
         <test.checks>${error-prone}</test.checks>
-        <format.phase>process-sources</format.phase>
+        <spotless.check.skip>false</spotless.check.skip>
         <main.checks>${error-prone}</main.checks>
         <lint.excluded></lint.excluded>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
       </properties>
     </profile>
 
@@ -807,7 +716,7 @@
         <tags.excluded>exhaustive</tags.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -819,7 +728,7 @@
         <tags.excluded></tags.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -829,7 +738,7 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <it.excluded></it.excluded>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -840,7 +749,7 @@
         <unit.excluded></unit.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -863,7 +772,7 @@
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
@@ -905,7 +814,7 @@
         <crash.ways>all</crash.ways>
         <it.test>CrashMatrixIT,CommitBatchCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT,HeldBranchFaultsIT</it.test>
         <it.excluded></it.excluded>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
@@ -916,7 +825,7 @@
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
         <it.test>SoakIT</it.test>
-        <long.prefix></long.prefix>
+        <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
@@ -935,9 +844,9 @@
     <profile>
       <id>benchmark</id>
       <properties>
-        <progress.phase>initialize</progress.phase>
+        <progress.skip>false</progress.skip>
         <maven.test.skip>true</maven.test.skip>
-        <long.prefix></long.prefix>
+        <long.skip>true</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
@@ -946,9 +855,9 @@
     <profile>
       <id>chaos</id>
       <properties>
-        <progress.phase>initialize</progress.phase>
+        <progress.skip>false</progress.skip>
         <maven.test.skip>true</maven.test.skip>
-        <long.prefix></long.prefix>
+        <long.skip>true</long.skip>
       </properties>
     </profile>
   </profiles>

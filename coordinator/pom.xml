@@ -13,7 +13,6 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <sources-jar.phase>none</sources-jar.phase>
     <protobuf.incremental>false</protobuf.incremental>
   </properties>
 

@@ -12,9 +12,8 @@
   <name>Concordat :: sample-bank</name>
   <properties>
     <!-- The tests are not in the regular build. -->
-    <test-phase.prefix>${long.prefix}</test-phase.prefix>
+    <maven.test.skip>${long.skip}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
-    <sources-jar.phase>none</sources-jar.phase>
   </properties>
 
   <dependencyManagement>

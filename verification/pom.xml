@@ -12,7 +12,6 @@
   <name>Concordat :: verification</name>
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <sources-jar.phase>none</sources-jar.phase>
   </properties>
 
   <modules>

@@ -13,10 +13,9 @@
   <!-- Depends on no other module, so that the model checker runs while the others are built. -->
   <description>Model-checks the protocol's TLA+ specification and keeps it consistent with the code</description>
   <properties>
-    <!-- Not in the regular build. -->
-    <phase.prefix>${long.prefix}</phase.prefix>
+    <!-- The tests are not in the regular build. -->
+    <maven.test.skip>${long.skip}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
-    <sources-jar.phase>none</sources-jar.phase>
   </properties>
 
   <dependencies>

@@ -16,7 +16,7 @@
   <description>Makes a Spring Boot 3.5 application a participant and an initiator of global transactions</description>
   <properties>
     <java.version>17</java.version>
-    <format.phase>none</format.phase>
+    <spotless.check.skip>true</spotless.check.skip>
     <!-- The tests are in verification/boot-3.5; -Dtest= must not fail here. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
@@ -102,7 +102,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>${format.phase}</phase>
+            <phase>process-sources</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -135,13 +135,13 @@
     <profile>
       <id>lint</id>
       <properties>
-        <format.phase>process-sources</format.phase>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
     </profile>
     <profile>
       <id>quick</id>
       <properties>
-        <format.phase>process-sources</format.phase>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

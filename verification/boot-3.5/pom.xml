@@ -16,7 +16,7 @@
   <description>Checks the starter against Spring Boot 3.5, and resolves the class path of the bookshop on it</description>
   <properties>
     <java.version>17</java.version>
-    <format.phase>none</format.phase>
+    <spotless.check.skip>true</spotless.check.skip>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <tests.totals-only>true</tests.totals-only>
     <maven.install.skip>true</maven.install.skip>
@@ -223,7 +223,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>${format.phase}</phase>
+            <phase>process-sources</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -296,7 +296,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <format.phase>process-sources</format.phase>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

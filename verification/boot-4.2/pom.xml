@@ -16,7 +16,7 @@
   <description>Checks the starter against Spring Boot 4.2, and resolves the class path of the bookshop on it</description>
   <properties>
     <java.version>17</java.version>
-    <format.phase>none</format.phase>
+    <spotless.check.skip>true</spotless.check.skip>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <tests.totals-only>true</tests.totals-only>
     <maven.install.skip>true</maven.install.skip>
@@ -226,7 +226,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>${format.phase}</phase>
+            <phase>process-sources</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -299,7 +299,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <format.phase>process-sources</format.phase>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

@@ -12,8 +12,8 @@
   <description>Runs the sample on separate hosts, injects network, process, clock and disk faults, and verifies the result</description>
 
   <properties>
-    <!-- Not in the regular build. -->
-    <phase.prefix>${long.prefix}</phase.prefix>
+    <!-- The tests are not in the regular build. -->
+    <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- If empty, a random seed is generated and printed. -->
     <chaos.seed></chaos.seed>
     <chaos.minutes>3</chaos.minutes>

@@ -12,8 +12,8 @@
   <description>Tests the starter with job, audit, retry and infrastructure libraries</description>
 
   <properties>
-    <!-- Not in the regular build. -->
-    <phase.prefix>${long.prefix}</phase.prefix>
+    <!-- The tests are not in the regular build. -->
+    <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- Envers must have the version of Hibernate. -->
     <hibernate.version>7.4.15.Final</hibernate.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>

@@ -12,8 +12,8 @@
   <description>Tests the starter on every supported connection pool and JDBC proxy</description>
 
   <properties>
-    <!-- Not in the regular build. -->
-    <phase.prefix>${long.prefix}</phase.prefix>
+    <!-- The tests are not in the regular build. -->
+    <maven.test.skip>${long.skip}</maven.test.skip>
   </properties>
 
   <dependencies>

@@ -12,8 +12,8 @@
   <description>Tests the starter in services that a seed assembles from common libraries</description>
 
   <properties>
-    <!-- Not in the regular build. -->
-    <phase.prefix>${long.prefix}</phase.prefix>
+    <!-- The tests are not in the regular build. -->
+    <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
     <services.count></services.count>
   </properties>

@@ -12,8 +12,8 @@
   <description>Runs all features for a long time, and fails if resource usage keeps growing</description>
 
   <properties>
-    <!-- Not in the regular build. -->
-    <phase.prefix>${long.prefix}</phase.prefix>
+    <!-- The tests are not in the regular build. -->
+    <maven.test.skip>${long.skip}</maven.test.skip>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@
 
   <properties>
     <!-- The tests are not in the regular build. -->
-    <test-phase.prefix>${long.prefix}</test-phase.prefix>
+    <maven.test.skip>${long.skip}</maven.test.skip>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@
 
   <properties>
     <!-- The tests are not in the regular build. -->
-    <test-phase.prefix>${long.prefix}</test-phase.prefix>
+    <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to
          distribute them among forks. -->
     <java.version>17</java.version>
