@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.1</version>
+    <version>4.1.3</version>
     <relativePath/>
   </parent>
 
@@ -95,7 +95,7 @@
     <skip.unit.tests>${skipTests}</skip.unit.tests>
     <byteman.version>4.0.27</byteman.version>
     <agroal.version>3.2.1</agroal.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <axe-core.version>4.6.3</axe-core.version>
     <c3p0.version>0.11.2</c3p0.version>
     <druid.version>1.2.28</druid.version>
@@ -113,7 +113,7 @@
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
-    <protobuf.version>4.33.1</protobuf.version>
+    <protobuf.version>4.33.6</protobuf.version>
     <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
     <ratis.version>3.3.0</ratis.version>
     <resilience4j.version>2.4.0</resilience4j.version>
@@ -121,7 +121,7 @@
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <shedlock.version>6.9.2</shedlock.version>
     <spotless.version>3.0.0</spotless.version>
-    <spring-cloud.version>2025.1.3</spring-cloud.version>
+    <spring-cloud.version>2025.1.5</spring-cloud.version>
     <springdoc.version>3.1.1</springdoc.version>
     <tlatools.version>1.1.0</tlatools.version>
     <toolchains-plugin.version>3.2.0</toolchains-plugin.version>
@@ -185,17 +185,6 @@
         <groupId>dev.concordat</groupId>
         <artifactId>concordat-coordinator</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <!-- These two modules are pinned to 4.1.0, which is binary compatible with 4.1.1. Both versions are on Maven Central. -->
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-webclient</artifactId>
-        <version>4.1.0</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-amqp</artifactId>
-        <version>4.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.commonmark</groupId>

@@ -14,8 +14,6 @@
   <properties>
     <!-- The tests are not in the regular build. -->
     <maven.test.skip>${long.skip}</maven.test.skip>
-    <!-- Envers must have the version of Hibernate. -->
-    <hibernate.version>7.4.15.Final</hibernate.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
   </properties>
 
