@@ -16,6 +16,11 @@
   <packaging>pom</packaging>
   <name>Concordat</name>
   <description>A two-phase-commit transaction coordinator with a Raft-replicated decision log</description>
+  <!-- Empty, so that the published POMs do not inherit those of Spring Boot. See "Publishing" in CONTRIBUTING.md. -->
+  <url/>
+  <licenses><license/></licenses>
+  <developers><developer/></developers>
+  <scm><url/></scm>
 
   <modules>
     <module>protocol</module>
@@ -40,6 +45,8 @@
     <!-- Modules that no application depends on set this to true. -->
     <maven.install.skip>false</maven.install.skip>
     <maven.source.skip>${maven.install.skip}</maven.source.skip>
+    <maven.javadoc.skip>${maven.install.skip}</maven.javadoc.skip>
+    <maven.deploy.skip>${maven.install.skip}</maven.deploy.skip>
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
 
@@ -635,6 +642,28 @@
       <properties>
         <progress.skip>false</progress.skip>
       </properties>
+    </profile>
+    <!-- mvn -Prelease -DaltDeploymentRepository=ID::URL deploy: publishes the artifacts with their sources and Javadoc. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- mvn -DskipTests package: compiles every module and its tests. -->
     <profile>

@@ -45,9 +45,12 @@
         <module>transfer</module>
       </modules>
     </profile>
-    <!-- Switches the default profile off. -->
+    <!-- These switch the default profile off. -->
     <profile>
       <id>quick</id>
+    </profile>
+    <profile>
+      <id>release</id>
     </profile>
   </profiles>
 </project>

@@ -79,9 +79,12 @@
         <module>lra</module>
       </modules>
     </profile>
-    <!-- Switches the default profile off. -->
+    <!-- These switch the default profile off. -->
     <profile>
       <id>quick</id>
+    </profile>
+    <profile>
+      <id>release</id>
     </profile>
   </profiles>
 </project>

@@ -265,6 +265,10 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.1.4</version>
+      </plugin>
       <!-- Maven resolves the prefix of "mvn spotless:apply" in each module. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>

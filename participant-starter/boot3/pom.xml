@@ -14,6 +14,11 @@
   <version>0.6.0</version>
   <name>Concordat :: participant-starter :: boot3</name>
   <description>Makes a Spring Boot 3.5 application a participant and an initiator of global transactions</description>
+  <!-- Empty, so that the published POMs do not inherit those of Spring Boot. See "Publishing" in CONTRIBUTING.md. -->
+  <url/>
+  <licenses><license/></licenses>
+  <developers><developer/></developers>
+  <scm><url/></scm>
   <properties>
     <java.version>17</java.version>
     <spotless.check.skip>true</spotless.check.skip>
@@ -143,6 +148,27 @@
       <properties>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <doclint>all,-missing</doclint>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
