@@ -6,7 +6,7 @@
   <!-- No parent: importing this must not change the versions that an application's Spring Boot manages. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: BOM</name>
   <description>Versions of the Concordat artifacts that applications use</description>
@@ -101,6 +101,15 @@
                 <relocate name="db-migrations" from="0.5.0"/>
                 <relocate name="bom" from="0.5.0" template="bom"/>
                 <relocate name="version-check" from="0.5.0"/>
+                <relocate name="spring-boot-starter" from="0.6.0"/>
+                <relocate name="spring-boot3-starter" from="0.6.0"/>
+                <relocate name="participant-core" from="0.6.0"/>
+                <relocate name="test" from="0.6.0"/>
+                <relocate name="outbox" from="0.6.0"/>
+                <relocate name="protocol" from="0.6.0"/>
+                <relocate name="db-migrations" from="0.6.0"/>
+                <relocate name="bom" from="0.6.0" template="bom"/>
+                <relocate name="version-check" from="0.6.0"/>
               </target>
             </configuration>
           </execution>
@@ -261,6 +270,87 @@
             <configuration>
               <file>target/version-check-0.5.0.pom</file>
               <pomFile>target/version-check-0.5.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>spring-boot-starter-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/spring-boot-starter-0.6.0.pom</file>
+              <pomFile>target/spring-boot-starter-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>spring-boot3-starter-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/spring-boot3-starter-0.6.0.pom</file>
+              <pomFile>target/spring-boot3-starter-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>participant-core-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/participant-core-0.6.0.pom</file>
+              <pomFile>target/participant-core-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/test-0.6.0.pom</file>
+              <pomFile>target/test-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>outbox-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/outbox-0.6.0.pom</file>
+              <pomFile>target/outbox-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>protocol-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/protocol-0.6.0.pom</file>
+              <pomFile>target/protocol-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>db-migrations-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/db-migrations-0.6.0.pom</file>
+              <pomFile>target/db-migrations-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>bom-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/bom-0.6.0.pom</file>
+              <pomFile>target/bom-0.6.0.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>version-check-0.6.0</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/version-check-0.6.0.pom</file>
+              <pomFile>target/version-check-0.6.0.pom</pomFile>
             </configuration>
           </execution>
         </executions>

@@ -11,7 +11,7 @@
   </parent>
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-boot35</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Concordat :: verification :: Spring Boot 3.5</name>
   <description>Checks the starter against Spring Boot 3.5, and resolves the class path of the bookshop on it</description>
   <properties>

@@ -11,7 +11,7 @@
   </parent>
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-boot40</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Concordat :: verification :: Spring Boot 4.0</name>
   <description>Checks the starter against Spring Boot 4.0, and resolves the class path of the bookshop on it</description>
   <properties>
