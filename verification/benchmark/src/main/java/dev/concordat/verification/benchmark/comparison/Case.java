@@ -28,6 +28,7 @@ record Case(String name, Environment environment, Kind kind, Load load) {
             new Case("order-joined", USUAL, Kind.RATE, new Load(Flow.ORDER_JOINED, 32, Databases.ROWS, 1)),
             new Case("local-many", USUAL, Kind.RATE, new Load(Flow.LOCAL, 32, Databases.ROWS, 1)),
             new Case("local-one", USUAL, Kind.RATE, new Load(Flow.LOCAL, 1, Databases.ROWS, 1)),
+            new Case("mysql", new Environment(Engine.MYSQL, 1, false, 250), Kind.RATE, MANY),
             new Case("mariadb", new Environment(Engine.MARIADB, 1, false, 250), Kind.RATE, MANY),
             new Case("default-pools", new Environment(Engine.POSTGRESQL, 1, true, 250), Kind.RATE, MANY),
             new Case("three-nodes", new Environment(Engine.POSTGRESQL, 3, false, 250), Kind.RATE, MANY),
@@ -49,6 +50,7 @@ record Case(String name, Environment environment, Kind kind, Load load) {
 
     enum Engine {
         POSTGRESQL,
+        MYSQL,
         MARIADB
     }
 

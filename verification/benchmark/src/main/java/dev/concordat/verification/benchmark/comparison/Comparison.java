@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 final class Comparison {
 
     private static final int WARM_UP_CALLERS = 32;
+    private static final int WARM_UP_SLICES = 10;
 
     private final Settings settings = Settings.ofSystem();
     private final Report report = new Report("comparison");
@@ -97,20 +98,29 @@ final class Comparison {
                 : List.of(Build.CURRENT);
     }
 
+    /** Reports the rates along the way, which show whether the warm-up was long enough. */
     private void warmUp(Deployment deployment, List<Case> cases) {
         Load first = cases.stream()
                 .filter(deployment::supports)
                 .findFirst()
                 .orElseThrow()
                 .load();
-        deployment.run(new Load(first.flow(), WARM_UP_CALLERS, Databases.ROWS, 1), settings.warmUp());
+        Load load = new Load(first.flow(), WARM_UP_CALLERS, Databases.ROWS, 1);
+        List<Long> rates = new ArrayList<>();
+        for (int i = 0; i < WARM_UP_SLICES; i++) {
+            rates.add(Math.round(deployment
+                    .run(load, settings.warmUp().dividedBy(WARM_UP_SLICES))
+                    .result()
+                    .perSecond()));
+        }
+        report.add("Commits per second during the warm-up of " + deployment.name() + ": " + rates + "\n");
     }
 
     private void measure(Case measured, List<Deployment> all) throws SQLException {
         List<Deployment> able =
                 all.stream().filter(each -> each.supports(measured)).toList();
         network.setDelayed(measured.kind() == Case.Kind.DELAYED_RATE);
-        able.forEach(each -> each.run(measured.load(), settings.warmUp().dividedBy(3)));
+        able.forEach(each -> each.run(measured.load(), settings.slice().multipliedBy(2)));
         String table =
                 switch (measured.kind()) {
                     case RATE, DELAYED_RATE -> rates(measured.load(), able);

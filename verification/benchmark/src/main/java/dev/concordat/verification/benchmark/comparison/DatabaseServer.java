@@ -6,6 +6,8 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.Ports;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,8 +20,15 @@ sealed interface DatabaseServer extends AutoCloseable {
     static DatabaseServer start(Environment environment) {
         return switch (environment.engine()) {
             case POSTGRESQL -> Postgres.start(environment.maxSessions());
+            case MYSQL ->
+                new MySql(LocalMySql.start(
+                        mySqlHome(),
+                        Ports.free(),
+                        "--max-connections=" + environment.maxSessions(),
+                        "--innodb-buffer-pool-size=128M",
+                        "--innodb-redo-log-capacity=100M"));
             case MARIADB ->
-                new MariaDb(LocalMySql.start(
+                new MySql(LocalMySql.start(
                         "--max-connections=" + environment.maxSessions(),
                         "--innodb-buffer-pool-size=128M",
                         "--innodb-log-file-size=96M"));
@@ -39,6 +48,14 @@ sealed interface DatabaseServer extends AutoCloseable {
 
     @Override
     void close();
+
+    private static Path mySqlHome() {
+        String home = System.getenv("MYSQL_SERVER_HOME");
+        if (home == null) {
+            throw new IllegalStateException("The case mysql needs a server: export MYSQL_SERVER_HOME=$(.ci/mysql 8.4)");
+        }
+        return Path.of(home);
+    }
 
     private static JdbcTemplate jdbc(Database database) {
         return new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
@@ -88,7 +105,8 @@ sealed interface DatabaseServer extends AutoCloseable {
         }
     }
 
-    record MariaDb(LocalMySql server) implements DatabaseServer {
+    /** MySQL or MariaDB. */
+    record MySql(LocalMySql server) implements DatabaseServer {
 
         @Override
         public Database createDatabase() {

@@ -57,7 +57,7 @@ final class Deployment implements AutoCloseable {
     Deployment(Variant variant, Build build, Environment environment, Namespace network) throws IOException {
         Bank.Mode mode = variant.mode();
         this.variant = variant;
-        this.name = variant.id() + (build.equals(Build.CURRENT) ? "" : "-baseline");
+        this.name = variant.id() + (build.equals(Build.CURRENT) ? "" : Table.BASELINE);
         this.databases = new Databases(environment, mode == Bank.Mode.SEATA_AT);
         this.servers = startServers(variant, build, environment.nodes(), network);
         options.addAll(servers.clientOptions());

@@ -9,8 +9,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Formats the medians of one case as Markdown. Each ratio is to the first subject's slice of the same round. */
+/** Formats the medians of one case as Markdown. A ratio compares the slices of the same round. */
 final class Table {
+
+    /** Ends the name of a subject that runs the version in {@code benchmark.baseline}. */
+    static final String BASELINE = "-baseline";
 
     private final LinkedHashMap<String, List<Slice>> subjects = new LinkedHashMap<>();
 
@@ -24,18 +27,22 @@ final class Table {
                 .collect(Collectors.joining(
                         "",
                         "| | commits/s | ratio to " + subjects.firstEntry().getKey()
-                                + " (range) | p50 ms | p99 ms | CPU ms per commit | failed |\n|---|---|---|---|---|---|---|\n",
+                                + " (range) | to the baseline | p50 ms | p99 ms | CPU ms per commit | failed |\n|---|---|---|---|---|---|---|---|\n",
                         ""));
     }
 
     private String row(String subject, List<Slice> slices) {
         List<Slice> reference = subjects.sequencedValues().getFirst();
+        List<Slice> baseline = subjects.get(subject + BASELINE);
         return String.format(
                 Locale.ROOT,
-                "| %s | %.0f | %s | %.1f | %.0f | %s | %d |%n",
+                "| %s | %.0f | %s | %s | %.1f | %.0f | %s | %d |%n",
                 subject,
                 median(slices, slice -> slice.result().perSecond()),
                 ratio(slices, reference, slice -> slice.result().perSecond()),
+                baseline == null
+                        ? ""
+                        : ratio(slices, baseline, slice -> slice.result().perSecond()),
                 median(slices, slice -> slice.result().p50()),
                 median(slices, slice -> slice.result().p99()),
                 slices.getFirst().cpu().keySet().stream()

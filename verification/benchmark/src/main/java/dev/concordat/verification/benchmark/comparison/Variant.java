@@ -5,6 +5,7 @@ import dev.concordat.verification.benchmark.app.Load.Flow;
 import dev.concordat.verification.benchmark.comparison.Case.Engine;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 
 /** A product with its settings: one row of a table. */
 enum Variant {
@@ -36,7 +37,12 @@ enum Variant {
 
     /** Returns the application's properties. */
     List<String> properties() {
-        return this == SINGLE ? List.of("concordat.single-transaction=true", "concordat.strict=true") : List.of();
+        return this == SINGLE
+                ? List.of(
+                        "concordat.single-transaction=true",
+                        "concordat.strict=true",
+                        "concordat.propagation.secrets=" + UUID.randomUUID())
+                : List.of();
     }
 
     boolean supports(Case measured) {
