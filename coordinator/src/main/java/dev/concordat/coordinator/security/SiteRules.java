@@ -22,6 +22,9 @@ public final class SiteRules {
     private final boolean anyHost;
     private final Set<String> ownHosts = new TreeSet<>();
 
+    /** Nearly every request repeats the last accepted header. */
+    private volatile String lastOwnHost = "localhost";
+
     /** The reason for rejecting a request. */
     public enum Refusal {
         /** It is for a host that is not this node. */
@@ -60,8 +63,15 @@ public final class SiteRules {
     }
 
     private boolean isOwnHost(String host) {
+        if (host.equals(lastOwnHost)) {
+            return true;
+        }
         String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
-        return LOOPBACK.matcher(name).matches() || ownHosts.contains(name);
+        boolean own = LOOPBACK.matcher(name).matches() || ownHosts.contains(name);
+        if (own) {
+            lastOwnHost = host;
+        }
+        return own;
     }
 
     /** Whether the origin matches the requested host, as it does for this node's own pages. */

@@ -1,5 +1,6 @@
 package dev.concordat.protocol.internal;
 
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Objects;
@@ -14,6 +15,9 @@ public final class DurationText {
     private static final Pattern WITH_UNITS = Pattern.compile("(?i)(?=.)(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?"
             + "(?:(\\d+(?:\\.\\d{1,9})?)s)?(?:(\\d+)ms)?(?:(\\d+)us)?(?:(\\d+)ns)?");
 
+    /** The form in which the starter sends most timeouts. */
+    private static final Pattern SECONDS = Pattern.compile("PT(\\d{1,9}(?:\\.\\d{1,9})?)S");
+
     private DurationText() {}
 
     /**
@@ -22,6 +26,11 @@ public final class DurationText {
      * @throws IllegalArgumentException if the text is malformed; the message says how to write it
      */
     public static Duration parse(String text) {
+        Matcher seconds = SECONDS.matcher(text);
+        if (seconds.matches()) {
+            return Duration.ofNanos(
+                    new BigDecimal(seconds.group(1)).movePointRight(9).longValue());
+        }
         String trimmed = UserInput.trim(text);
         Matcher units = WITH_UNITS.matcher(trimmed);
         try {

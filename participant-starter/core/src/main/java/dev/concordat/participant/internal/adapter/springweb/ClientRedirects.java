@@ -24,6 +24,8 @@ public final class ClientRedirects {
             "org.springframework.http.client.reactive.JettyClientHttpConnector",
             "org.springframework.http.client.reactive.ReactorClientHttpConnector");
 
+    private static final String REPORTED = ";redirects=reported";
+
     private ClientRedirects() {}
 
     /** Returns whether the client of a request factory or connector is known not to follow redirects. */
@@ -36,9 +38,9 @@ public final class ClientRedirects {
     /** States in the transaction header, if there is one, that the caller receives every redirect. */
     public static void markReported(HttpHeaders headers) {
         String header = headers.getFirst(TransactionHeader.NAME);
-        if (header != null && !TransactionHeader.parse(header).redirectsReported()) {
+        if (header != null && !header.contains(REPORTED)) {
             // Appended, because formatting the header again would drop its signature.
-            headers.set(TransactionHeader.NAME, header + ";redirects=reported");
+            headers.set(TransactionHeader.NAME, header + REPORTED);
         }
     }
 

@@ -10,7 +10,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -55,7 +58,7 @@ public final class Signatures {
         EXPIRED
     }
 
-    private final List<SecretKeySpec> keys;
+    private final List<Key> keys;
     private final boolean acceptsUnsigned;
     private final InstantSource clock;
     private final LongAdder acceptedUnsigned = new LongAdder();
@@ -63,9 +66,7 @@ public final class Signatures {
 
     /** The first secret signs, and all verify. */
     public Signatures(List<String> secrets, boolean acceptsUnsigned, InstantSource clock) {
-        this.keys = secrets.stream()
-                .map(secret -> new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM))
-                .toList();
+        this.keys = secrets.stream().map(Key::new).toList();
         this.acceptsUnsigned = acceptsUnsigned;
         this.clock = clock;
     }
@@ -86,7 +87,7 @@ public final class Signatures {
         }
         String dated = value + ";" + SENT + "=" + clock.instant().getEpochSecond();
         return dated + ";" + SIGNATURE + "="
-                + StructuredField.quote(signature(keys.get(0), Item.parse(dated).message(header)));
+                + StructuredField.quote(keys.get(0).sign(Item.parse(dated).message(header)));
     }
 
     /** Returns why a call with this header must be refused, if it must, and counts the call. */
@@ -130,7 +131,7 @@ public final class Signatures {
         }
         String message = item.message(header);
         if (!(item.parameters().get(SENT) instanceof Long sent)
-                || keys.stream().noneMatch(key -> isEqual(signature(key, message), received.toString()))) {
+                || keys.stream().noneMatch(key -> isEqual(key.sign(message), received.toString()))) {
             return Result.INVALID;
         }
         return Math.abs(clock.instant().getEpochSecond() - sent) > MAX_AGE.toSeconds() ? Result.EXPIRED : Result.VALID;
@@ -142,13 +143,32 @@ public final class Signatures {
                 expected.getBytes(StandardCharsets.UTF_8), received.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String signature(SecretKeySpec key, String message) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            return HexFormat.of().formatHex(mac.doFinal(message.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This JVM cannot compute " + ALGORITHM, e);
+    /** Reuses its instances of {@link Mac}, because creating one costs more than a signature. */
+    private static final class Key {
+        private static final int MAX_IDLE = 16;
+
+        private final SecretKeySpec secret;
+        private final Queue<Mac> idle = new ArrayBlockingQueue<>(MAX_IDLE);
+
+        Key(String secret) {
+            this.secret = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
+        }
+
+        String sign(String message) {
+            Mac mac = Objects.requireNonNullElseGet(idle.poll(), this::createMac);
+            byte[] signature = mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
+            idle.offer(mac);
+            return HexFormat.of().formatHex(signature);
+        }
+
+        private Mac createMac() {
+            try {
+                Mac mac = Mac.getInstance(ALGORITHM);
+                mac.init(secret);
+                return mac;
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("This JVM cannot compute " + ALGORITHM, e);
+            }
         }
     }
 
