@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Counts the round trips of a conversation under {@code concordat.single-transaction}, in which each call inserts one row in a
+ * Counts the round trips and statements of a conversation under {@code concordat.single-transaction}, in which each call inserts one row in a
  * local transaction. A pool sometimes opens or checks a connection, so each count is the least of several.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -96,6 +97,24 @@ public abstract class ConversationCostContract {
         assertThat(Collections.min(calls.subList(95, 100)))
                 .isEqualTo(Collections.min(calls.subList(5, 10)))
                 .isEqualTo(expected().laterCall());
+    }
+
+    /** Counts a pattern in what a branch of one call sends until it is committed, once the driver has prepared its statements. */
+    protected final long countInBranch(String regex) {
+        HolderLocator locator = locator();
+        return IntStream.range(0, 20)
+                .mapToObj(run -> PooledService.newKey("1"))
+                .map(key -> wire().sentDuring(() -> {
+                    call(locator, key, 1, HolderList.EMPTY);
+                    vote(key);
+                    commit(key);
+                }))
+                .mapToLong(sent -> Pattern.compile(regex, Pattern.DOTALL)
+                        .matcher(sent)
+                        .results()
+                        .count())
+                .min()
+                .orElseThrow();
     }
 
     private Cost measure(@Nullable HolderList first, @Nullable HolderList later) {

@@ -1,18 +1,23 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.verification.support.Database;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** A loopback proxy that counts round trips: one begins whenever the client sends after the server has. */
 public final class RoundTripCounter implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final AtomicInteger trips = new AtomicInteger();
+    private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
     private final int target;
 
     public RoundTripCounter(int target) throws IOException {
@@ -31,21 +36,31 @@ public final class RoundTripCounter implements AutoCloseable {
         return trips.get() - before;
     }
 
+    /** Returns what the clients have sent, with one character per byte. */
+    public String sentDuring(Runnable work) {
+        sent.reset();
+        work.run();
+        return sent.toString(StandardCharsets.ISO_8859_1);
+    }
+
     private void accept() {
         try {
             while (true) {
                 Socket client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
                 AtomicBoolean responded = new AtomicBoolean();
-                start(() -> pump(client, server, () -> trips.addAndGet(responded.getAndSet(false) ? 1 : 0)));
-                start(() -> pump(server, client, () -> responded.set(true)));
+                start(() -> pump(client, server, data -> {
+                    sent.writeBytes(data);
+                    trips.addAndGet(responded.getAndSet(false) ? 1 : 0);
+                }));
+                start(() -> pump(server, client, data -> responded.set(true)));
             }
         } catch (IOException closed) {
             // The test is over.
         }
     }
 
-    private static void pump(Socket from, Socket to, Runnable onData) {
+    private static void pump(Socket from, Socket to, Consumer<byte[]> onData) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
@@ -53,7 +68,7 @@ public final class RoundTripCounter implements AutoCloseable {
             for (int read = from.getInputStream().read(chunk);
                     read >= 0;
                     read = from.getInputStream().read(chunk)) {
-                onData.run();
+                onData.accept(Arrays.copyOf(chunk, read));
                 to.getOutputStream().write(chunk, 0, read);
             }
         } catch (IOException closed) {

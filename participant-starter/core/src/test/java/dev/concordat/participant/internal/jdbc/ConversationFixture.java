@@ -122,7 +122,7 @@ public final class ConversationFixture implements ApplicationConnection {
 
     /** Begins a local transaction in the given scope. */
     public HeldWork begin(BranchScope scope) throws SQLException {
-        return held.begin(scope, null, this, founded -> branch(new BranchKey(scope.transaction(), name(scope))));
+        return held.begin(scope, null, this, () -> branch(new BranchKey(scope.transaction(), name(scope))));
     }
 
     private static BranchId name(BranchScope scope) {

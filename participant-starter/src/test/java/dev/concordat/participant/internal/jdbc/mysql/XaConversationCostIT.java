@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
@@ -7,6 +9,7 @@ import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 
 /** Counts the round trips of a conversation on MariaDB or MySQL. */
 class XaConversationCostIT extends ConversationCostContract {
@@ -45,12 +48,19 @@ class XaConversationCostIT extends ConversationCostContract {
      */
     @Override
     protected Cost expected() {
-        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 2) : new Cost(5, 2, 6, 2);
+        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 2) : new Cost(5, 2, 5, 2);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
     @Override
     protected int holderQuery() {
         return 3;
+    }
+
+    @Test
+    void branchSendsAFixedNumberOfStatements() {
+        assertThat(countInBranch("\\x00{2}\\x03|; (?!end)"))
+                .as("COM_QUERY packets, and further statements of a compound one")
+                .isEqualTo(MySqlServer.shared().isMariaDb() ? 19 : 12);
     }
 }

@@ -11,20 +11,26 @@ import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import java.io.ByteArrayInputStream;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the transaction that begins with the query for a session's profile, before it is certain to be held. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -32,6 +38,12 @@ class HeldStartIT {
 
     private final Database database = PostgresServer.shared().createDatabase();
     private final JdbcFixture fixture = new JdbcFixture(database).withTables();
+
+    /** A DataSource remembers that one of its transactions had to begin again. */
+    @BeforeEach
+    void useNewDataSource() {
+        fixture.withLockTimeout(Duration.ofSeconds(10));
+    }
 
     @AfterEach
     void clear() {
@@ -83,6 +95,52 @@ class HeldStartIT {
             hold(physical, connection -> {
                 JdbcFixture.execute(connection, "set transaction isolation level serializable");
                 assertThat(query(connection, "show transaction_isolation")).isEqualTo("serializable");
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"set local work_mem = '5MB'", "/* first */ lock table note in share mode", "show work_mem"})
+    void isolationLevelMayFollowStatementsThatTakeNoSnapshot(String first) throws SQLException {
+        try (Connection physical = database.connect()) {
+            hold(physical, connection -> {
+                try (PreparedStatement insert = connection.prepareStatement("insert into note values ('a')")) {
+                    JdbcFixture.execute(connection, first);
+                    JdbcFixture.execute(connection, "set transaction isolation level serializable");
+                    insert.execute();
+                }
+                assertThat(query(connection, "show transaction_isolation")).isEqualTo("serializable");
+                assertThat(query(connection, "show idle_in_transaction_session_timeout"))
+                        .isNotEqualTo("0");
+            });
+            assertThat(openSessions()).singleElement().asString().startsWith("held ");
+            assertThat(fixture.notes()).isEmpty();
+        }
+    }
+
+    @Test
+    void savepointBeforeTheFirstStatementSurvives() throws SQLException {
+        try (Connection physical = database.connect()) {
+            hold(physical, connection -> {
+                Savepoint start = connection.setSavepoint();
+                JdbcFixture.execute(connection, "set local work_mem = '5MB'");
+                connection.rollback(start);
+                assertThat(query(connection, "show work_mem")).isNotEqualTo("5MB");
+            });
+        }
+    }
+
+    @Test
+    void largeObjectThatIsBoundBeforeTheFirstStatementSurvives() throws SQLException {
+        try (Connection physical = database.connect()) {
+            hold(physical, connection -> {
+                try (PreparedStatement insert =
+                        connection.prepareStatement("insert into note values (length(lo_get(?)))")) {
+                    insert.setBlob(1, new ByteArrayInputStream(new byte[3]));
+                    JdbcFixture.execute(connection, "set local work_mem = '5MB'");
+                    insert.execute();
+                }
+                assertThat(query(connection, "select text from note")).isEqualTo("3");
             });
         }
     }

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 
 /** Counts the round trips of a conversation on PostgreSQL. */
 class PostgresConversationCostIT extends ConversationCostContract {
@@ -66,5 +69,12 @@ class PostgresConversationCostIT extends ConversationCostContract {
     @Override
     protected int holderQuery() {
         return 1;
+    }
+
+    /** Those of the vote and of phase two are sent with the branch's name, so the server parses them each time. */
+    @Test
+    void branchExecutesNineStatementsAndParsesSix() {
+        assertThat(countInBranch("E\\x00{3}\\x09\\x00")).as("Execute messages").isEqualTo(9);
+        assertThat(countInBranch("P\\x00{2}..\\x00[ a-z]")).as("Parse messages").isEqualTo(6);
     }
 }

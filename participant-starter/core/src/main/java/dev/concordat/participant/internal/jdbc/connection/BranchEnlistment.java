@@ -290,10 +290,7 @@ public final class BranchEnlistment {
                 held.holds(scope.transaction(), target) ? SlotAllocator.noSlot() : claimSlot(scope, location);
         try {
             HeldWork work = held.begin(
-                    scope,
-                    location.tag(),
-                    target,
-                    heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
+                    scope, location.tag(), target, () -> newTransaction(scope, location, target.driver(), false, slot));
             target.route().recordJoin(scope.transaction(), location, target.rules());
             return work;
         } catch (SQLException | RuntimeException e) {

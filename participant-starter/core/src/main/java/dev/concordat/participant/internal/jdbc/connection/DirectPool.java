@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class DirectPool {
 
     private final Map<TransactionId, Join> joins = new ConcurrentHashMap<>();
+    private volatile int sizeLimit;
     private volatile @Nullable Modes modes;
     private volatile int isolation = Connection.TRANSACTION_READ_COMMITTED;
 
@@ -59,10 +60,11 @@ final class DirectPool {
         isolation = level;
     }
 
-    /** Each new transaction removes those that have ended, so the limit on held ones applies here too. */
+    /** Removes the transactions that have ended whenever the entries have doubled, which takes constant time on average. */
     void record(Join join) {
-        if (!isReadOnly() && joins.put(join.transaction(), join) == null) {
+        if (!isReadOnly() && joins.put(join.transaction(), join) == null && joins.size() > sizeLimit) {
             joins.values().removeIf(other -> !other.isHeld());
+            sizeLimit = 2 * joins.size();
         }
     }
 

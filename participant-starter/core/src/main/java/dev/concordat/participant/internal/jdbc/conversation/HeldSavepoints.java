@@ -58,6 +58,7 @@ final class HeldSavepoints {
     }
 
     private String push(boolean readOnly) throws SQLException {
+        transaction.openBranch().beforeSavepoint();
         boolean replaces = forgetFinished();
         String savepoint = "concordat_" + (stack.size() + 1);
         heldConnection.execute(

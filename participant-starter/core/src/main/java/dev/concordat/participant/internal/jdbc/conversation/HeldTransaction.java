@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -189,6 +190,7 @@ final class HeldTransaction {
      * savepoint that the application sets now, or fail if it destroys them now. Requires the connection.
      */
     void beforeApplicationSavepoint() {
+        transaction.openBranch().beforeSavepoint();
         savepoints.forgetFinished();
     }
 
@@ -318,6 +320,9 @@ final class HeldTransaction {
         heldConnection.lock();
         try {
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
+            if (result.vote() == Vote.PREPARED && transaction.driver().state() == DriverView.State.IDLE) {
+                borrowed().markIdle();
+            }
             heldConnection.release();
             return result.vote() == Vote.REFUSED
                     ? VoteOutcome.refused("it could not be prepared: " + result.failure())

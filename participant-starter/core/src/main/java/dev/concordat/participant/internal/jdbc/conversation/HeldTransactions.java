@@ -21,7 +21,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,10 @@ public final class HeldTransactions implements AutoCloseable {
     private final HeldAdmission admission;
     private final DeferredCallbacks callbacks;
     private final ScheduledThreadPoolExecutor scheduler;
-    private final Set<HeldTransaction> open = new LinkedHashSet<>();
+
+    /** The lists are immutable and not empty. Only changes require the lock. */
+    private final Map<TransactionId, List<HeldTransaction>> open = new ConcurrentHashMap<>();
+
     private final ExpiringCache<BranchKey, CastVote> votes =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final ExpiringCache<TransactionId, HeldState.Ended> endReasons =
@@ -123,8 +126,8 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Whether this instance holds a branch of this transaction open. */
-    public synchronized boolean holds(TransactionId transaction) {
-        return branchesOf(transaction).findAny().isPresent();
+    public boolean holds(TransactionId transaction) {
+        return open.containsKey(transaction);
     }
 
     /** Whether it holds one that statements on this connection would join. */
@@ -139,22 +142,35 @@ public final class HeldTransactions implements AutoCloseable {
         return held == null ? inspection.apply(own) : held.inspect(own, inspection);
     }
 
-    /** A transaction has one branch for each schema and role that it uses in the database. Requires the lock. */
-    private Stream<HeldTransaction> branchesOf(TransactionId transaction) {
-        return open.stream().filter(held -> held.key().transaction().equals(transaction));
+    /** A transaction has one branch for each schema and role that it uses in the database. */
+    private List<HeldTransaction> branchesOf(TransactionId transaction) {
+        return open.getOrDefault(transaction, List.of());
     }
 
-    private synchronized @Nullable HeldTransaction find(TransactionId transaction, SessionProfile profile) {
-        return branchesOf(transaction)
-                .filter(held -> held.session().profile().hasSameSchemaAndRole(profile))
-                .findFirst()
-                .orElse(null);
+    private @Nullable HeldTransaction find(TransactionId transaction, SessionProfile profile) {
+        return find(transaction, held -> held.session().profile().hasSameSchemaAndRole(profile));
+    }
+
+    private @Nullable HeldTransaction find(TransactionId transaction, Predicate<HeldTransaction> condition) {
+        for (HeldTransaction held : branchesOf(transaction)) {
+            if (condition.test(held)) {
+                return held;
+            }
+        }
+        return null;
+    }
+
+    /** Requires the lock. */
+    private void changeBranches(TransactionId transaction, Consumer<List<HeldTransaction>> change) {
+        List<HeldTransaction> branches = new ArrayList<>(branchesOf(transaction));
+        change.accept(branches);
+        open.compute(transaction, (id, former) -> branches.isEmpty() ? null : List.copyOf(branches));
     }
 
     /**
      * Begins the work of a local transaction in this scope, and returns when it is that work's turn.
      *
-     * @param factory creates a new branch on a connection
+     * @param factory creates a new branch on the application's connection
      */
     public HeldWork begin(
             BranchScope scope, @Nullable String tag, ApplicationConnection applicationConnection, BranchFactory factory)
@@ -247,7 +263,7 @@ public final class HeldTransactions implements AutoCloseable {
     /** Begins a branch. */
     @FunctionalInterface
     public interface BranchFactory {
-        BranchTransaction create(Connection connection) throws SQLException;
+        BranchTransaction create() throws SQLException;
     }
 
     private HeldTransaction create(
@@ -265,7 +281,7 @@ public final class HeldTransactions implements AutoCloseable {
             throw e;
         }
         places.put(held, place);
-        open.add(held);
+        changeBranches(scope.transaction(), branches -> branches.add(held));
         held.setTimer(scheduler.schedule(
                 () -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
         return held;
@@ -288,13 +304,13 @@ public final class HeldTransactions implements AutoCloseable {
             SessionProfile profile,
             BranchFactory factory)
             throws SQLException {
-        int ordinal = branchesOf(scope.transaction())
+        int ordinal = branchesOf(scope.transaction()).stream()
                 .mapToInt(held -> held.session().ordinal() + 1)
                 .max()
                 .orElse(0);
         HeldSession session = HeldSession.of(applicationConnection, profile, ordinal);
         BorrowedConnection connection = applicationConnection.borrowed();
-        BranchTransaction branchTransaction = factory.create(connection.connection());
+        BranchTransaction branchTransaction = factory.create();
         return new HeldTransaction(
                 this, branchTransaction, new HeldConnection(branchTransaction, connection, session), scope.timeLeft());
     }
@@ -313,7 +329,7 @@ public final class HeldTransactions implements AutoCloseable {
             votes.put(held.key(), new CastVote(held.withReceipts(vote), deferred));
         }
         synchronized (this) {
-            open.remove(held);
+            changeBranches(held.key().transaction(), branches -> branches.remove(held));
             notifyAll();
         }
         Optional.ofNullable(places.remove(held)).ifPresent(Place::close);
@@ -330,8 +346,8 @@ public final class HeldTransactions implements AutoCloseable {
                 end.reason());
     }
 
-    private synchronized Optional<HeldTransaction> find(BranchKey key) {
-        return open.stream().filter(held -> held.key().equals(key)).findFirst();
+    private Optional<HeldTransaction> find(BranchKey key) {
+        return Optional.ofNullable(find(key.transaction(), held -> held.key().equals(key)));
     }
 
     /** Whether this branch is or was held here. */
@@ -377,7 +393,7 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     private synchronized List<HeldTransaction> all() {
-        return new ArrayList<>(open);
+        return open.values().stream().flatMap(List::stream).toList();
     }
 
     /** Rejects new transactions, waits up to {@code timeout} for the open ones, and rolls back those that remain. */

@@ -220,7 +220,13 @@ public final class HeldWork extends LocalBranch {
             rollsBackNext = false;
             onRollback();
         }
-        super.beforeStatement(statement);
+        try {
+            super.beforeStatement(statement);
+        } catch (SQLException | RuntimeException e) {
+            held.unlockConnection();
+            held.abort("it could not be started: " + e.getMessage());
+            throw e;
+        }
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class BorrowedConnection implements AutoCloseable {
     private final Setting<Integer> networkTimeout;
     private Sql.@Nullable Action schemaReset;
     private volatile boolean discardOnClose;
+    private boolean idle;
     private boolean closed;
 
     /** Work on a connection that has a result. */
@@ -162,6 +163,11 @@ public final class BorrowedConnection implements AutoCloseable {
         discardOnClose = true;
     }
 
+    /** Records that the last transaction has ended. Connector/J would send the rollback of {@link #close} nevertheless. */
+    public void markIdle() {
+        idle = true;
+    }
+
     /** Rolls back an open transaction, restores or discards the connection, and returns it to its pool. */
     @Override
     public void close() throws SQLException {
@@ -172,7 +178,7 @@ public final class BorrowedConnection implements AutoCloseable {
         if (discardOnClose) {
             discard(connection);
         } else {
-            restore(true);
+            restore(!idle);
         }
         connection.close();
     }

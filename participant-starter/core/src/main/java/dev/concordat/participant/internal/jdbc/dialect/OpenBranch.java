@@ -57,7 +57,10 @@ public interface OpenBranch {
     void inspectSql(@Nullable String sql) throws SQLException;
 
     /** Called before a statement is sent. {@link #afterStatement} follows, whether or not the statement succeeds. */
-    void beforeStatement(Statement statement);
+    void beforeStatement(Statement statement) throws SQLException;
+
+    /** Called before a savepoint is used in a held transaction. */
+    default void beforeSavepoint() {}
 
     /** Records that no statement is in flight. */
     void afterStatement();

@@ -22,6 +22,7 @@ final class HeldSettings {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     private volatile long assumedMillis = UNLIMITED;
+    private volatile boolean avoidsSnapshots;
 
     /** The settings of one transaction. */
     final class Batch {
@@ -33,6 +34,14 @@ final class HeldSettings {
             this.name = name;
             this.wantedMillis = wantedMillis;
             this.sentMillis = Math.min(wantedMillis, assumedMillis);
+        }
+
+        String name() {
+            return name;
+        }
+
+        long wantedMillis() {
+            return wantedMillis;
         }
 
         String sql() {
@@ -56,6 +65,15 @@ final class HeldSettings {
         return new Batch(
                 PostgresConversation.sessionName(transaction, mark),
                 ConversationSql.idleTimeout(timeLeft).toMillis());
+    }
+
+    /** See {@link HeldStart}. */
+    boolean avoidsSnapshots() {
+        return avoidsSnapshots;
+    }
+
+    void avoidSnapshots() {
+        avoidsSnapshots = true;
     }
 
     private static String limitSql(long millis) {

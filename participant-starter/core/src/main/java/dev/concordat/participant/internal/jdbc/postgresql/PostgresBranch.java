@@ -45,6 +45,7 @@ final class PostgresBranch implements OpenBranch {
     private boolean mayLock;
     private boolean keepsLocks;
     private boolean executed;
+    private boolean precedesSnapshot;
     private boolean wasOpen;
     private boolean unwrapped;
 
@@ -75,7 +76,9 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public void begin(Connection connection) {}
+    public void begin(Connection connection) {
+        driver.markUsed();
+    }
 
     @Override
     public void beginHeld(Connection connection, String mark, int ordinal) throws SQLException {
@@ -97,6 +100,7 @@ final class PostgresBranch implements OpenBranch {
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(key.transaction(), traits.transactionCommand());
         }
+        precedesSnapshot |= traits.has(Effect.PRECEDES_SNAPSHOT);
         mayNotify |= traits.has(Effect.MENTIONS_NOTIFY) || functions.mayNotify(traits.code());
         mayLock |= traits.has(Effect.LOCKS_TRANSACTION) || functions.mayLock(traits.code());
         if (traits.has(Effect.MENTIONS_LOCK_TIMEOUT)) {
@@ -106,7 +110,16 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public void beforeStatement(Statement statement) {
+    public void beforeSavepoint() {
+        driver.markUsed();
+    }
+
+    @Override
+    public void beforeStatement(Statement statement) throws SQLException {
+        if (precedesSnapshot) {
+            driver.dropUnusedSnapshot();
+        }
+        driver.markUsed();
         executed = true;
         statementWait.beforeStatement(statement);
     }

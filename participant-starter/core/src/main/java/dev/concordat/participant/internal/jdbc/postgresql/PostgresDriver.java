@@ -25,9 +25,8 @@ final class PostgresDriver implements DriverView {
     static final boolean PRESENT =
             ClassUtils.isPresent("org.postgresql.core.BaseConnection", PostgresDriver.class.getClassLoader());
 
-    private static final String PROFILE =
-            "select pg_catalog.current_database() || pg_catalog.current_schemas(false)::text,"
-                    + " current_user::text, pg_catalog.current_setting('transaction_isolation')";
+    static final String PROFILE = "select pg_catalog.current_database() || pg_catalog.current_schemas(false)::text,"
+            + " current_user::text, pg_catalog.current_setting('transaction_isolation')";
 
     private static final String DEFAULTS = "select pg_catalog.current_setting('default_transaction_isolation'),"
             + " pg_catalog.current_setting('default_transaction_read_only')";
@@ -35,6 +34,9 @@ final class PostgresDriver implements DriverView {
     private final @Nullable Connection physical;
     private final PostgresRules rules;
     private final HeldSettings heldSettings;
+
+    /** The start of the held transaction, until its first statement or savepoint. */
+    private @Nullable HeldStart heldStart;
 
     PostgresDriver(Connection connection, PostgresRules rules, HeldSettings heldSettings) throws SQLException {
         this.heldSettings = heldSettings;
@@ -73,27 +75,26 @@ final class PostgresDriver implements DriverView {
                 : queryProfile(connection);
     }
 
-    /** The query gets a transaction of its own, because it would fix the snapshot and the isolation level of the next one. */
     @Override
     public SessionProfile profileBeforeHolding(
             Connection connection, TransactionId transaction, String mark, Duration timeLeft) throws SQLException {
         if (physical == null || state() != State.IDLE || physical.getAutoCommit() || physical.isReadOnly()) {
             return profile(connection);
         }
-        HeldSettings.Batch settings = heldSettings.batch(transaction, mark, timeLeft);
-        String sql = "begin; " + PROFILE + ", pg_catalog.current_setting('" + HeldSettings.IDLE_TIMEOUT
-                + "'); commit and chain; " + settings.sql();
-        // Otherwise the driver would add its own BEGIN, and a savepoint if it has the option autosave.
-        return BorrowedConnection.inAutoCommit(physical, () -> {
-            try (Statement statement = physical.createStatement()) {
-                statement.execute(sql);
-                statement.getMoreResults();
-                ResultSet row = statement.getResultSet();
-                SessionProfile profile = readProfile(row);
-                settings.correct(statement, row.getString(4));
-                return profile;
-            }
-        });
+        heldStart = new HeldStart(physical, heldSettings, heldSettings.batch(transaction, mark, timeLeft));
+        return heldStart.begin();
+    }
+
+    /** Lets the first statement of a held transaction find it without a snapshot. The driver may have written a large object. */
+    void dropUnusedSnapshot() throws SQLException {
+        if (heldStart != null && physical != null && heldStart.hasSnapshot() && !hasWritten(physical)) {
+            heldStart.restart();
+        }
+    }
+
+    /** Records that the transaction has a statement or savepoint, so that it cannot begin again. */
+    void markUsed() {
+        heldStart = null;
     }
 
     /** Applies the {@link HeldSettings}, unless {@link #profileBeforeHolding} has done so. */
@@ -102,6 +103,7 @@ final class PostgresDriver implements DriverView {
         if (PostgresConversation.sessionName(transaction, mark).equals(setting("application_name"))) {
             return;
         }
+        markUsed();
         HeldSettings.Batch settings = heldSettings.batch(transaction, mark, timeLeft);
         try (Statement statement = connection.createStatement()) {
             statement.execute("show " + HeldSettings.IDLE_TIMEOUT + "; " + settings.sql());
@@ -134,7 +136,7 @@ final class PostgresDriver implements DriverView {
         return Sql.query(connection, PROFILE, PostgresDriver::readProfile);
     }
 
-    private static SessionProfile readProfile(ResultSet row) throws SQLException {
+    static SessionProfile readProfile(ResultSet row) throws SQLException {
         if (!row.next()) {
             throw new SQLException("The server did not return the schema of the session");
         }

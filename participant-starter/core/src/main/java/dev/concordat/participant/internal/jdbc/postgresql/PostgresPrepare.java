@@ -92,6 +92,7 @@ final class PostgresPrepare {
 
     private static void execute(Statement statement, String sql) throws SQLException {
         try {
+            statement.setEscapeProcessing(false);
             statement.execute(sql);
         } catch (SQLException e) {
             throw PostgresStates.OUT_OF_MEMORY.equals(SqlStates.of(e)) ? new NoSlotException(e) : e;

@@ -45,6 +45,8 @@ record PostgresTraits(
         MENTIONS_NOTIFY("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b"),
         NOTIFIES("(?:^|;)\\s*notify\\b|\\bpg_notify\"?\\s*\\("),
         MENTIONS_LOCK_TIMEOUT("lock_timeout"),
+        /** Begins with a statement that takes no snapshot, so SET TRANSACTION may follow. The code of SHOW is empty. */
+        PRECEDES_SNAPSHOT("^(?:$|(?:set|reset|lock)\\b)"),
         USES_SAVEPOINT("(?:^|;)(?:savepoint|release|rollback)\\b"),
         ROLLS_BACK_TO_SAVEPOINT("\\brollback\\s+(?:(?:work|transaction)\\s+)?to\\b"),
         SETS_SESSION(
