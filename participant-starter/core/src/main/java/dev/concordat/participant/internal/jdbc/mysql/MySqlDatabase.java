@@ -121,17 +121,22 @@ final class MySqlDatabase {
 
     /** Sends a statement that is not DML. */
     static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.setEscapeProcessing(false);
+        try (Statement statement = createStatement(connection)) {
             statement.execute(sql);
         }
     }
 
     /** Sends DML. Before {@link Statement#execute} of it, Connector/J would query the session's read-only mode. */
     static void update(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.setEscapeProcessing(false);
+        try (Statement statement = createStatement(connection)) {
             statement.executeUpdate(sql);
         }
+    }
+
+    /** Returns a statement that sends SQL as it is. Creating one is costly in Connector/J, so a sequence should share it. */
+    static Statement createStatement(Connection connection) throws SQLException {
+        Statement statement = connection.createStatement();
+        statement.setEscapeProcessing(false);
+        return statement;
     }
 }

@@ -54,11 +54,13 @@ final class XaStatements {
             MySqlDatabase.execute(connection, statements.size() == 1 ? statements.get(0) : compound(statements));
             return;
         }
-        for (String sql : statements) {
-            MySqlDatabase.execute(connection, sql);
-        }
-        for (String write : writes) {
-            MySqlDatabase.update(connection, write);
+        try (Statement statement = MySqlDatabase.createStatement(connection)) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+            for (String write : writes) {
+                statement.executeUpdate(write);
+            }
         }
     }
 
@@ -90,24 +92,24 @@ final class XaStatements {
             MySqlDatabase.execute(connection, compound(statements));
             return;
         }
-        if (checkEngines) {
-            requireTransactional(connection);
+        try (Statement statement = MySqlDatabase.createStatement(connection)) {
+            if (checkEngines) {
+                requireTransactional(statement);
+            }
+            for (String write : writes) {
+                statement.executeUpdate(write);
+            }
+            statement.execute("xa end " + xid);
+            statement.execute(command);
         }
-        for (String write : writes) {
-            MySqlDatabase.update(connection, write);
-        }
-        MySqlDatabase.execute(connection, "xa end " + xid);
-        MySqlDatabase.execute(connection, command);
     }
 
-    private static void requireTransactional(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(SAVEPOINT);
-            statement.execute(ROLLBACK_TO_SAVEPOINT);
-            for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-                if (warning.getErrorCode() == MySqlErrors.INCOMPLETE_ROLLBACK) {
-                    throw new SQLException(warning.getMessage(), "45000", MySqlErrors.SIGNAL);
-                }
+    private static void requireTransactional(Statement statement) throws SQLException {
+        statement.execute(SAVEPOINT);
+        statement.execute(ROLLBACK_TO_SAVEPOINT);
+        for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+            if (warning.getErrorCode() == MySqlErrors.INCOMPLETE_ROLLBACK) {
+                throw new SQLException(warning.getMessage(), "45000", MySqlErrors.SIGNAL);
             }
         }
     }
