@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.recovery;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

@@ -1,10 +1,9 @@
 package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.participant.internal.detection.BrokerCall;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +13,7 @@ public final class DirectSends {
     private static final Logger LOG = LoggerFactory.getLogger(DirectSends.class);
 
     private final String bean;
-    private final Set<String> callers = ConcurrentHashMap.newKeySet();
+    private final WarnOnce callers = new WarnOnce();
 
     /** Creates the warnings for the bean that connects to the broker. */
     public DirectSends(String bean) {
@@ -34,7 +33,7 @@ public final class DirectSends {
                     + ", because its messages would bypass the outbox. Send through a KafkaTemplate, RabbitTemplate or"
                     + " JmsTemplate bean, or opt out with GlobalTransactionContext.outside(...)");
         }
-        if (callers.add(caller)) {
+        if (callers.tryAcquire(caller)) {
             LOG.warn(
                     "Messages that this call sends bypass the outbox, and are published even if the global transaction aborts."
                             + " Send through a KafkaTemplate, RabbitTemplate or JmsTemplate bean, or opt out with"

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -15,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ public final class Outbox {
 
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    private final AtomicBoolean warnedOfUntracked = new AtomicBoolean();
+    private final WarnOnce warnedOfUntracked = new WarnOnce();
     private final Supplier<HeldBranches> held;
     private final Supplier<ObservationRegistry> observations;
     private final Supplier<ContextlessWork> contextless;
@@ -136,7 +136,7 @@ public final class Outbox {
                     "concordat.strict=true rejects a message under a JmsTransactionManager or RabbitTransactionManager"
                             + " that is not a bean, because that manager's rollback would not withhold it. Declare the manager as a bean");
         }
-        if (transaction == null && SendingTransaction.isUntracked() && !warnedOfUntracked.getAndSet(true)) {
+        if (transaction == null && SendingTransaction.isUntracked() && warnedOfUntracked.tryAcquire()) {
             LOG.warn(
                     "A message was sent under a JmsTransactionManager or RabbitTransactionManager that is not a bean, so that"
                             + " manager's rollback does not withhold it. Declare the manager as a bean, transaction={}",

@@ -1,6 +1,7 @@
 package dev.concordat.outbox.internal.relay;
 
 import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.internal.support.WarnOnce;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -13,7 +14,7 @@ final class RelayEvents {
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final LongAdder published;
-    private long warnedAt = System.nanoTime() - WARNING_INTERVAL.toNanos();
+    private final WarnOnce warned = new WarnOnce(WARNING_INTERVAL);
 
     RelayEvents(LongAdder published) {
         this.published = published;
@@ -24,7 +25,7 @@ final class RelayEvents {
     }
 
     void onPublishFailure(Message message, String error) {
-        if (claimWarning()) {
+        if (warned.tryAcquire()) {
             LOG.warn(
                     "Could not publish a message, retrying. Later messages with its key wait, channel={}, id={}, destination={}, problem={}",
                     message.channel(),
@@ -35,19 +36,11 @@ final class RelayEvents {
     }
 
     void onDatabaseFailure(String channel, Throwable failure) {
-        if (claimWarning()) {
+        if (warned.tryAcquire()) {
             LOG.warn(
                     "Could not read or update the outbox, retrying, channel={}, problem={}",
                     channel,
                     failure.toString());
         }
-    }
-
-    private boolean claimWarning() {
-        boolean due = System.nanoTime() - warnedAt >= WARNING_INTERVAL.toNanos();
-        if (due) {
-            warnedAt = System.nanoTime();
-        }
-        return due;
     }
 }

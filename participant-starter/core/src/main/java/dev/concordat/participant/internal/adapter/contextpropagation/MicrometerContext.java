@@ -2,12 +2,11 @@ package dev.concordat.participant.internal.adapter.contextpropagation;
 
 import dev.concordat.participant.internal.feature.tcc.ContextSource;
 import dev.concordat.participant.internal.feature.tcc.TccThreadContext;
+import dev.concordat.participant.internal.support.WarnOnce;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.context.ThreadLocalAccessor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /** A thread local that the application has registered for Micrometer's context propagation. Loaded only with that library. */
-record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, Set<String> warned) implements ContextSource {
+record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, WarnOnce warned) implements ContextSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(MicrometerContext.class);
 
@@ -34,7 +33,7 @@ record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, Set<String> warned)
     static Supplier<Stream<ContextSource>> sources(ListableBeanFactory beans) {
         List<ThreadLocalAccessor<?>> declared = new ArrayList<>();
         beans.getBeanProvider(ThreadLocalAccessor.class).forEach(declared::add);
-        Set<String> warned = ConcurrentHashMap.newKeySet();
+        WarnOnce warned = new WarnOnce();
         return () -> Stream.concat(declared.stream(), ContextRegistry.getInstance().getThreadLocalAccessors().stream())
                 .distinct()
                 .filter(accessor ->
@@ -57,7 +56,7 @@ record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, Set<String> warned)
         if (value == null || TccThreadContext.isStorable(value)) {
             return value;
         }
-        if (warned.add(key())) {
+        if (warned.tryAcquire(key())) {
             LOG.warn(
                     "TCC handlers do not get this thread-local value. If they need it, use a string, number, UUID, enum or a record of those, key={}, type={}",
                     key(),

@@ -1,13 +1,12 @@
 package dev.concordat.participant.internal.adapter.dubbo;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.dubbo.rpc.Invocation;
@@ -25,8 +24,7 @@ final class DubboConsumer {
 
     private final ModuleModel module;
     private final Supplier<Optional<DubboContext>> context;
-    private final ExpiringCache<String, Boolean> warned =
-            new ExpiringCache<>(10_000, Duration.ofDays(1), System::nanoTime);
+    private final WarnOnce warned = new WarnOnce();
 
     DubboConsumer(ModuleModel module) {
         this.module = module;
@@ -66,7 +64,7 @@ final class DubboConsumer {
                 .isPresent()) {
             return false;
         }
-        if (!propagates(scope) && warned.putIfAbsent(target.toString(), true)) {
+        if (!propagates(scope) && warned.tryAcquire(target.toString())) {
             LOG.warn(
                     "A Dubbo call in a global transaction is not atomic: its writes stay when the transaction aborts."
                             + " Set concordat.single-transaction=true, or add the interface to"

@@ -2,15 +2,14 @@ package dev.concordat.participant.internal.adapter.reactor;
 
 import dev.concordat.participant.internal.detection.ReactorCaller;
 import dev.concordat.participant.internal.detection.ReactorCaller.Kind;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.BranchScope.Binding;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,8 +36,7 @@ final class Subscriptions {
     private static final Binding UNCHANGED = () -> {};
     private static final Supplier<Binding> NO_SCOPE = Subscriptions::restoreNone;
 
-    private static final ExpiringCache<String, Boolean> WARNED =
-            new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
+    private static final WarnOnce WARNED = new WarnOnce();
 
     private Subscriptions() {}
 
@@ -158,7 +156,7 @@ final class Subscriptions {
     }
 
     private static void warn(String site) {
-        if (WARNED.putIfAbsent(site, true)) {
+        if (WARNED.tryAcquire(site)) {
             LOG.warn(
                     "A global transaction calls subscribe() and does not wait, so the pipeline's work on other threads is"
                             + " independent and not atomic. Call block(), set concordat.strict=true, or opt out with"

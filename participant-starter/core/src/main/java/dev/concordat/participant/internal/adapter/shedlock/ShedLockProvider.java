@@ -3,11 +3,10 @@ package dev.concordat.participant.internal.adapter.shedlock;
 import dev.concordat.participant.internal.feature.lock.AcquiredLock;
 import dev.concordat.participant.internal.feature.lock.CoordinatorTimedLocks;
 import dev.concordat.participant.internal.feature.lock.LockFailures;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.protocol.LockName;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -23,11 +22,9 @@ public final class ShedLockProvider implements ExtensibleLockProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShedLockProvider.class);
 
-    private static final int MAX_WARNED = 1_000;
-
     private final CoordinatorTimedLocks locks;
     private final String prefix;
-    private final Set<LockName> warned = ConcurrentHashMap.newKeySet();
+    private final WarnOnce warned = new WarnOnce();
 
     /** Creates a provider whose locks last {@code lockAtMostFor}, and whose lock names are the prefix and the job's name. */
     public ShedLockProvider(CoordinatorTimedLocks locks, String prefix) {
@@ -46,14 +43,12 @@ public final class ShedLockProvider implements ExtensibleLockProvider {
     }
 
     private void warnOfAnotherService(LockName name) {
-        if (warned.contains(name)) {
+        if (warned.hasWarned(name)) {
             return;
         }
-        if (warned.size() >= MAX_WARNED) {
-            warned.clear();
-        }
+
         locks.foreignHolder(name)
-                .filter(holder -> warned.add(name))
+                .filter(holder -> warned.tryAcquire(name))
                 .ifPresent(holder -> LOG.warn(
                         "Skipping a scheduled job, because another service holds its lock. If these are different jobs,"
                                 + " rename one or set concordat.locks.scheduler-scope=service, lock={}, holder={}",

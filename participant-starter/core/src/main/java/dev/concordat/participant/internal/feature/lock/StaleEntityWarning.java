@@ -1,10 +1,9 @@
 package dev.concordat.participant.internal.feature.lock;
 
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.context.ScopeLocks;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,13 +16,12 @@ final class StaleEntityWarning {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleEntityWarning.class);
 
-    private final ExpiringCache<String, Boolean> warned =
-            new ExpiringCache<>(100, Duration.ofDays(1), System::nanoTime);
+    private final WarnOnce warned = new WarnOnce();
 
     void beforeLock(BranchScope scope, @Nullable String operation) {
         if (!ScopeLocks.isAnyHeld(scope)
                 && PersistenceContexts.hasEntities()
-                && warned.putIfAbsent(String.valueOf(operation), true)) {
+                && warned.tryAcquire(String.valueOf(operation))) {
             LOG.warn(
                     "The persistence context has entities that were read before the lock, and JPA does not read them again."
                             + " Refresh those that you change, or use @Version, name={}",

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.feature.snapshot;
 
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.DatabaseSnapshot;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.feature.snapshot;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.CutRequest;
 import dev.concordat.protocol.CutResult;

@@ -5,9 +5,9 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
@@ -36,10 +36,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class SnapshotReader implements TransactionFeature {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReader.class);
-    private static final int MAX_WARNED = 1_000;
 
-    private final ExpiringCache<String, Boolean> warned =
-            new ExpiringCache<>(MAX_WARNED, Duration.ofHours(1), System::nanoTime);
+    private final WarnOnce warned = new WarnOnce();
     private final Cuts cuts;
     private final Duration defaultTimeout;
     private final Supplier<@Nullable SnapshotOrders> ownDatabases;
@@ -91,7 +89,7 @@ public final class SnapshotReader implements TransactionFeature {
 
     /** Not a failure, because a method may have nothing to read. */
     private void warnIfUnused(BranchScope scope, GlobalTransactionOptions options) {
-        if (!scope.wasUsed() && warned.putIfAbsent(String.valueOf(options.name()), true)) {
+        if (!scope.wasUsed() && warned.tryAcquire(String.valueOf(options.name()))) {
             LOG.warn(
                     "A consistent read did not use its snapshot. If it called other services, they returned current data."
                             + " Build HTTP clients from Spring Boot's builders or declare them as beans, name={}",

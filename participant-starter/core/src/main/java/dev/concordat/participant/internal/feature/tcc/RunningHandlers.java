@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.support.DaemonThreads;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;

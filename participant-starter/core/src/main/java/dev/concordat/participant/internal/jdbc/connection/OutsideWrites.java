@@ -2,8 +2,9 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.sql.Connection;
@@ -36,7 +37,7 @@ public final class OutsideWrites {
     private final Mode mode;
     private final CallSites sites;
     private final ContextlessWork contextless;
-    private final ExpiringCache<String, Boolean> warned;
+    private final WarnOnce warned;
     private final ExpiringCache<String, Long> commitCounts;
     private volatile boolean ready;
 
@@ -45,7 +46,7 @@ public final class OutsideWrites {
         this.contextless = contextless;
         this.mode = mode;
         this.sites = sites;
-        this.warned = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
+        this.warned = new WarnOnce(nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
     }
 
@@ -97,7 +98,7 @@ public final class OutsideWrites {
             return;
         }
         String site = sites.find();
-        if (warned.get(site).isPresent()) {
+        if (warned.hasWarned(site)) {
             return;
         }
         long count = commitCounts.get(site).orElse(0L) + 1;
@@ -110,7 +111,7 @@ public final class OutsideWrites {
     /** Called before an auto-commit statement whose global transaction holds another connection open. */
     void onStatementOutsideConversation() {
         String site = sites.find();
-        if (warned.putIfAbsent("conversation " + site, true)) {
+        if (warned.tryAcquire("conversation " + site)) {
             LOG.warn(
                     "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), or set concordat.single-transaction=true at the initiator, at={}",
                     site);
@@ -120,7 +121,7 @@ public final class OutsideWrites {
     /** Called when a transaction uses a database in which it has prepared a write. */
     void onReturnToPreparedWrite() {
         String site = sites.find();
-        if (warned.putIfAbsent("prepared " + site, true)) {
+        if (warned.tryAcquire("prepared " + site)) {
             LOG.warn(
                     "A global transaction returns to a database in which it has prepared a write, which it can neither see nor"
                             + " change. Set concordat.single-transaction=true in the service that begins it, at={}",
@@ -132,7 +133,7 @@ public final class OutsideWrites {
     void onRequiresNewWrite(LocalTransactions.LocalTransaction transaction) {
         String name = transaction.execution().getTransactionName();
         String site = name.isEmpty() ? sites.find() : name;
-        if (warned.putIfAbsent("requires-new " + site, true)) {
+        if (warned.tryAcquire("requires-new " + site)) {
             LOG.warn(
                     "A REQUIRES_NEW transaction writes during a global one, and whether it survives an abort depends on where"
                             + " it is called. Set concordat.participant.requires-new to independent or join, survives={}, at={}",
@@ -142,7 +143,7 @@ public final class OutsideWrites {
     }
 
     private void warn(String site) {
-        if (warned.putIfAbsent(site, true)) {
+        if (warned.tryAcquire(site)) {
             LOG.warn(
                     "A write outside of any global transaction is committed independently. If that"
                             + " is intended, set concordat.participant.writes-outside=allow, at={}",

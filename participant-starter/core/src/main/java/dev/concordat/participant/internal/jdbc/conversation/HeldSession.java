@@ -2,12 +2,11 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -18,8 +17,7 @@ final class HeldSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldSession.class);
     private static final CallSites SITES = new CallSites(List.of());
-    private static final ExpiringCache<String, Boolean> WARNED =
-            new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
+    private static final WarnOnce WARNED = new WarnOnce();
 
     private final SessionState state;
     private final SessionProfile profile;
@@ -82,7 +80,7 @@ final class HeldSession {
                             + " in the database too, or on the connection pool, or use prepare = ON_RETURN");
         }
         String site = SITES.find();
-        if (WARNED.putIfAbsent(site, true)) {
+        if (WARNED.tryAcquire(site)) {
             LOG.warn(
                     "A local transaction runs at a weaker isolation level than it asks for, because an earlier call has begun"
                             + " the conversation. Declare the stronger level on the first call too, or use prepare ="

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import dev.concordat.participant.internal.support.RateLimit;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -15,7 +15,7 @@ final class ShortageLog {
     private static final Logger LOG = LoggerFactory.getLogger(ShortageLog.class);
     private static final int MAX_NAMED = 5;
 
-    private final RateLimit rate = new RateLimit(Duration.ofSeconds(30));
+    private final WarnOnce rate = new WarnOnce(Duration.ofSeconds(30));
 
     void warn(HeldPlaces places, int waiting) {
         if (rate.tryAcquire()) {

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows.Branch;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.PurgeRule;
@@ -45,8 +46,7 @@ public final class FencePurge implements PurgedTable<Branch> {
     private final PurgeRule rule;
     private final Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators;
     private boolean mayDelete;
-    private boolean grantLogged;
-    private boolean retainedLogged;
+    private final WarnOnce logged = new WarnOnce();
 
     /**
      * Creates it without touching the database.
@@ -89,8 +89,7 @@ public final class FencePurge implements PurgedTable<Branch> {
     private void checkPrivilege() {
         Optional<String> grant = store.get().missingDeleteGrant();
         mayDelete = grant.isEmpty();
-        if (grant.isPresent() && !grantLogged) {
-            grantLogged = true;
+        if (grant.isPresent() && logged.tryAcquire("grant")) {
             LOG.warn(
                     "Could not purge the fence table: this role may not delete rows, so the table grows without limit."
                             + " Run the grant, or set concordat.participant.fence-retention=off, grant={}",
@@ -142,8 +141,7 @@ public final class FencePurge implements PurgedTable<Branch> {
     }
 
     private void logRetained(int rows) {
-        if (rows > 0 && !retainedLogged) {
-            retainedLogged = true;
+        if (rows > 0 && logged.tryAcquire("retained")) {
             LOG.info(
                     "Fence rows past the retention are kept until the coordinators report their transactions as"
                             + " forgotten, which older coordinators never do, table={}, rows={}",

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.internal.XaNames;
 import java.sql.DatabaseMetaData;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ final class MySqlChecks implements DatabaseChecks {
 
     private final MySqlDatabase database;
     private final XaRecover xaRecover;
-    private final AtomicBoolean warnedOfFormat = new AtomicBoolean();
+    private final WarnOnce warnedOfFormat = new WarnOnce();
 
     MySqlChecks(MySqlDatabase database) {
         this.database = database;
@@ -109,7 +109,7 @@ final class MySqlChecks implements DatabaseChecks {
                         listing.others().stream())
                 .filter(xid -> xid.format() != XaNames.FORMAT_ID)
                 .findFirst()
-                .filter(xid -> !database.isMariaDb() && !warnedOfFormat.getAndSet(true))
+                .filter(xid -> !database.isMariaDb() && warnedOfFormat.tryAcquire())
                 .ifPresent(xid -> LOG.warn(
                         "The MySQL server has XA transactions with another format id, so its crash recovery can lose prepared"
                                 + " branches. Upgrade every service on this server whose starter is 0.6 or older, and move other"

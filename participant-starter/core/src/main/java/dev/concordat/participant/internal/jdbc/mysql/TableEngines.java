@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.mysql.MySqlTraits.Table;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Collection;

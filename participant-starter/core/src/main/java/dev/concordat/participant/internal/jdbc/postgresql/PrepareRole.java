@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.PreparedTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.Gid;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -27,8 +27,6 @@ import org.springframework.jdbc.core.StatementCallback;
 final class PreparedTransactions {
 
     private static final Logger LOG = LoggerFactory.getLogger(PreparedTransactions.class);
-    private static final int MAX_WARNED = 1_000;
-    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     private static final String QUERY = "select p.gid, coalesce(p.owner::text, 'that was dropped') as owner,"
             + " current_user::text as self, coalesce(p.owner = current_user or me.rolsuper, false) as ours,"
@@ -40,8 +38,7 @@ final class PreparedTransactions {
             + " where p.database = current_database() and starts_with(p.gid, ?) order by p.prepared";
 
     private final JdbcOperations jdbc;
-    private final ExpiringCache<String, Boolean> warned =
-            new ExpiringCache<>(MAX_WARNED, WARNING_INTERVAL, System::nanoTime);
+    private final WarnOnce warned = new WarnOnce();
 
     PreparedTransactions(DataSource phaseTwo) {
         this.jdbc = IndependentJdbc.of(phaseTwo);
@@ -102,7 +99,7 @@ final class PreparedTransactions {
     }
 
     private void warnOnce(PreparedTransaction transaction) {
-        if (warned.putIfAbsent(transaction.gid(), true)) {
+        if (warned.tryAcquire(transaction.gid())) {
             LOG.warn(
                     "This service's role is not allowed to finish a prepared"
                             + " branch, gid={}, owner={}, self={}, remedy={}",

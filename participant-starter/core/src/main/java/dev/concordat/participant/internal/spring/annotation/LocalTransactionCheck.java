@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.spring.properties.MissingTransactional
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties.Mode;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
 import dev.concordat.participant.internal.transaction.demarcation.RollbackRules;
@@ -15,7 +16,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +55,7 @@ final class LocalTransactionCheck {
     private final PrepareMode defaultPrepare;
 
     /** A lazy bean is checked twice, and several beans can share a method. */
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final WarnOnce logged = new WarnOnce();
 
     LocalTransactionCheck(ListableBeanFactory beans, Environment environment) {
         this.beans = beans;
@@ -104,7 +104,7 @@ final class LocalTransactionCheck {
                     REMEDY);
         }
         problems.stream()
-                .filter(logged::add)
+                .filter(logged::tryAcquire)
                 .forEach(problem -> LOG.warn(
                         "JPA does not save the changes of a @GlobalTransactional method, although the services that it calls commit, problem={}, remedy={}",
                         problem,
@@ -112,7 +112,7 @@ final class LocalTransactionCheck {
     }
 
     private void warnOfLocalRule(String location, String exception) {
-        if (logged.add(location + " " + exception)) {
+        if (logged.tryAcquire(location + " " + exception)) {
             LOG.warn(
                     "Only the @Transactional of a method has noRollbackFor, so that exception still aborts the global transaction."
                             + " List it in the noRollbackFor of @GlobalTransactional too, at={}, exception={}",

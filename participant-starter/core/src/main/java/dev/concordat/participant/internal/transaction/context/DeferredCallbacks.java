@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

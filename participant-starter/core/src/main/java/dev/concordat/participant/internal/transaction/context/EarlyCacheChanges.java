@@ -1,9 +1,8 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.WarnOnce;
 import java.lang.reflect.Method;
 import java.util.Collection;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
     /** A separate instance, because Spring's bean is still being created while pointcuts are matched. */
     private final CacheOperationSource operations = new AnnotationCacheOperationSource();
 
-    private final Set<Method> logged = ConcurrentHashMap.newKeySet();
+    private final WarnOnce logged = new WarnOnce();
 
     @Override
     public boolean matches(Method method, Class<?> type) {
@@ -48,7 +47,7 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
                     + " concordat.single-transaction=true at the initiator, change the cache in a"
                     + " @TransactionalEventListener, or opt out with GlobalTransactionContext.outside(...)");
         }
-        if (scope != null && logged.add(method)) {
+        if (scope != null && logged.tryAcquire(method)) {
             LOG.warn(
                     "A method changes a cache before the global transaction is decided. Other callers"
                             + " can cache the old value again until then, and a cached value stays after an abort."

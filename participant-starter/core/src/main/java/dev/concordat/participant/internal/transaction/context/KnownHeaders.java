@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;

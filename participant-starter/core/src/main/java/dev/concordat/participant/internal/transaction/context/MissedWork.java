@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +23,7 @@ public final class MissedWork {
     public static final String REFUSED = "branch-refused";
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedWork.class);
-    private static final ExpiringCache<String, Boolean> WARNED =
-            new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
+    private static final WarnOnce WARNED = new WarnOnce();
     private static final CallSites SITES = new CallSites(List.of());
 
     private final BranchRegistry registry;
@@ -85,7 +84,7 @@ public final class MissedWork {
             return;
         }
         problemsBySite.forEach((site, problem) -> {
-            if (WARNED.putIfAbsent(problem + site, true)) {
+            if (WARNED.tryAcquire(problem + site)) {
                 LOG.warn(
                         "A global transaction commits although part of its work is missing or was given up. Set"
                                 + " concordat.single-transaction=true at the initiator to abort instead, problem={}, at={}",

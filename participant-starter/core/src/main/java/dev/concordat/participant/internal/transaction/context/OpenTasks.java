@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.protocol.BranchId;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class OpenTasks {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenTasks.class);
-    private static final ExpiringCache<String, Boolean> WARNED =
-            new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
+    private static final WarnOnce WARNED = new WarnOnce();
 
     /** The polling interval for tasks that are canceled before they start, which send no signal. */
     private static final long CANCEL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -200,7 +199,7 @@ public final class OpenTasks {
             return;
         }
         released = true;
-        if (WARNED.putIfAbsent(task.callSite(), true)) {
+        if (WARNED.tryAcquire(task.callSite())) {
             LOG.warn(
                     "A global transaction calls toFuture() and does not wait, so the rest of the pipeline is independent and"
                             + " not atomic. Wait for the future, cancel it, or set concordat.strict=true, at={}",

@@ -4,12 +4,11 @@ import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.detection.RunningTask;
 import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.detection.TaskDeclaration;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.OpenScopes;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,6 @@ import org.springframework.transaction.IllegalTransactionStateException;
 public final class ContextlessWork {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContextlessWork.class);
-    private static final int MAX_SITES = 1_000;
     private static final String REMEDY =
             "Submit the task with GlobalTransactionContext.wrap(...) or to a Spring executor"
                     + " bean, so that it joins its caller's transaction, or opt out with GlobalTransactionContext.outside(...)";
@@ -33,8 +31,7 @@ public final class ContextlessWork {
     private final StrictMode mode;
     private final boolean reactorPropagates;
     private final CallSites sites;
-    private final ExpiringCache<String, Boolean> warned =
-            new ExpiringCache<>(MAX_SITES, Duration.ofDays(1), System::nanoTime);
+    private final WarnOnce warned = new WarnOnce();
     private final LongAdder count = new LongAdder();
 
     /** {@code reactorPropagates} is whether Reactor's threads get the context of their subscriber. */
@@ -111,7 +108,7 @@ public final class ContextlessWork {
         count.increment();
         String site = sites.find();
         String thread = Thread.currentThread().getName();
-        if (warned.putIfAbsent(site, true)) {
+        if (warned.tryAcquire(site)) {
             warn(work, site, thread);
         }
         if (isStrict()) {

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
-import dev.concordat.participant.internal.support.RateLimit;
+import dev.concordat.participant.internal.support.WarnOnce;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -12,7 +12,7 @@ public final class RefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
 
     private final AtomicLong suppressed = new AtomicLong();
-    private final RateLimit rate = new RateLimit(Duration.ofSeconds(10));
+    private final WarnOnce rate = new WarnOnce(Duration.ofSeconds(10));
 
     public void warn(RefusalResponse refusalResponse) {
         if (rate.tryAcquire()) {

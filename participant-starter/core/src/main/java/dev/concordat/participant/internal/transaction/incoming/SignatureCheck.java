@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
-import dev.concordat.participant.internal.support.RateLimit;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.ReadOnlyHeader;
 import java.time.Duration;
@@ -13,7 +13,7 @@ public final class SignatureCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SignatureCheck.class);
 
     private final Signatures signatures;
-    private final RateLimit logRate = new RateLimit(Duration.ofMinutes(1));
+    private final WarnOnce logRate = new WarnOnce(Duration.ofMinutes(1));
 
     public SignatureCheck(Signatures signatures) {
         this.signatures = signatures;

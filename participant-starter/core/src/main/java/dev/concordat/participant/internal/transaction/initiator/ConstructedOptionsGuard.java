@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.transaction.initiator;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.detection.ConstructorUse;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

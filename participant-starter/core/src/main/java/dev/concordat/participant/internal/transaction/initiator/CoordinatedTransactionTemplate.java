@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.detection.RunningTasks;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
@@ -22,8 +23,6 @@ import dev.concordat.participant.internal.transaction.demarcation.TransactionFea
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +44,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final ContextlessWork contextless;
     private final ConstructedOptionsGuard constructedOptions;
     private final ApplicationRules application;
-    private final Set<String> warnedOfCommit = ConcurrentHashMap.newKeySet();
+    private final WarnOnce warnedOfCommit = new WarnOnce();
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -214,7 +213,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private void warnOfCommit(Throwable thrown, BranchScope scope, RollbackRules rules) {
         if (!RollbackRules.isSuspending(scope)
                 && !rules.isTolerated(thrown)
-                && warnedOfCommit.add(rules.code().get())) {
+                && warnedOfCommit.tryAcquire(rules.code().get())) {
             LOG.warn(
                     "A global transaction has committed although its method threw a checked exception. To abort instead,"
                             + " add rollbackFor = Exception.class or set concordat.single-transaction=true. If the commit"

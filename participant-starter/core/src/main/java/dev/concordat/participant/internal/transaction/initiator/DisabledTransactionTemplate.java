@@ -4,13 +4,13 @@ import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +26,13 @@ public final class DisabledTransactionTemplate implements GlobalTransactionTempl
 
     private static final Logger LOG = LoggerFactory.getLogger(DisabledTransactionTemplate.class);
 
-    private final AtomicBoolean warnedOfKeys = new AtomicBoolean();
+    private final WarnOnce warnedOfKeys = new WarnOnce();
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
 
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        if (options.idempotencyKey() != null && !warnedOfKeys.getAndSet(true)) {
+        if (options.idempotencyKey() != null && warnedOfKeys.tryAcquire()) {
             LOG.warn("Idempotency keys have no effect while the starter is disabled, so repeated calls run again");
         }
         if (OptionRules.excludesTransactions(options.propagation())) {

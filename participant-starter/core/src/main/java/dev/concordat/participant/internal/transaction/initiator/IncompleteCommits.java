@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.transaction.initiator;
 
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Collection;
@@ -21,10 +21,10 @@ public final class IncompleteCommits {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
-    private final ExpiringCache<String, Boolean> warned;
+    private final WarnOnce warned;
 
     public IncompleteCommits(LongSupplier nanoTime) {
-        this.warned = new ExpiringCache<>(Integer.MAX_VALUE, INTERVAL, nanoTime);
+        this.warned = new WarnOnce(INTERVAL, nanoTime);
     }
 
     /** Adds a listener, which receives the name of each late participant of each such transaction. */
@@ -39,7 +39,7 @@ public final class IncompleteCommits {
      */
     void report(TransactionId transaction, Collection<String> participants, Duration waited) {
         for (String participant : participants) {
-            if (waited.isZero() || !warned.putIfAbsent(participant, true)) {
+            if (waited.isZero() || !warned.tryAcquire(participant)) {
                 continue;
             }
             LOG.warn(

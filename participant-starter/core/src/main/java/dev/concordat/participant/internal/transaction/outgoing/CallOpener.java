@@ -1,10 +1,11 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
@@ -41,7 +42,7 @@ public final class CallOpener {
     private final HostRules hosts;
     private final boolean acceptsStubs;
     private final ExpiringCache<String, ParticipantName> participants;
-    private final ExpiringCache<String, Boolean> warned;
+    private final WarnOnce warned;
     private final KnownServers servers;
     private volatile StrictMode strictMode = StrictMode.OFF;
     private volatile ContextlessWork contextless = ContextlessWork.lenient();
@@ -58,7 +59,7 @@ public final class CallOpener {
         this.acceptsStubs = acceptsStubs;
         this.hosts = hosts;
         this.participants = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
-        this.warned = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
+        this.warned = new WarnOnce(nanoClock);
         this.servers = new KnownServers(MAX_CACHED, CACHE_TTL, nanoClock);
         for (String entry : hosts.invalidEntries()) {
             LOG.warn(
@@ -317,7 +318,7 @@ public final class CallOpener {
 
     /** Warns once per address that a participant has not confirmed the rules. */
     void warnOfOlderCallee(CallTarget callTarget) {
-        if (warned.putIfAbsent("rules " + callTarget.host() + ":" + callTarget.port(), true)) {
+        if (warned.tryAcquire("rules " + callTarget.host() + ":" + callTarget.port())) {
             LOG.warn(
                     "The rules of concordat.single-transaction end at a called service that has a starter older than"
                             + " 0.6 or none. Upgrade it, and let proxies forward the header Concordat-Rules, target={}",
@@ -326,7 +327,7 @@ public final class CallOpener {
     }
 
     private void warnOnce(CallTarget callTarget) {
-        if (warned.putIfAbsent(callTarget.host(), true)) {
+        if (warned.tryAcquire(callTarget.host())) {
             LOG.warn(
                     "A host that is called during global transactions is in neither concordat.propagation.hosts nor"
                             + " concordat.propagation.excluded-hosts. A service with a current starter rejects writes"

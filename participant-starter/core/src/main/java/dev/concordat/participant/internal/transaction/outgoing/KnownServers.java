@@ -1,7 +1,8 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
+import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
-import dev.concordat.participant.internal.transaction.context.ExpiringCache;
 import java.net.URI;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -27,13 +28,13 @@ public final class KnownServers {
     private final ExpiringCache<String, Kind> kinds;
     private final ExpiringCache<String, Kind> routeKinds;
     private final ExpiringCache<String, Boolean> verified;
-    private final ExpiringCache<String, Boolean> warned;
+    private final WarnOnce warned;
 
     KnownServers(int maxSize, Duration ttl, LongSupplier nanoClock) {
         kinds = new ExpiringCache<>(maxSize, ttl, nanoClock);
         routeKinds = new ExpiringCache<>(maxSize, ttl, nanoClock);
         verified = new ExpiringCache<>(maxSize, ttl, nanoClock);
-        warned = new ExpiringCache<>(maxSize, ttl, nanoClock);
+        warned = new WarnOnce(nanoClock);
     }
 
     /** Prefers the responses of the same route, because a gateway may serve participants and other servers. */
@@ -67,7 +68,7 @@ public final class KnownServers {
     void recordMissingBranchList(URI address) {
         kinds.putIfAbsent(key(address), Kind.NOT_A_PARTICIPANT);
         routeKinds.putIfAbsent(route(address), Kind.NOT_A_PARTICIPANT);
-        if (warned.putIfAbsent(key(address), true)) {
+        if (warned.tryAcquire(key(address))) {
             LOG.warn(
                     "A server on a listed host responded without Concordat-Branches, so it does not participate and"
                             + " its writes are not atomic. Add a current starter there and let proxies forward the"
@@ -77,7 +78,7 @@ public final class KnownServers {
     }
 
     void warnReadOnly(URI address, AbortCause cause) {
-        if (warned.putIfAbsent(key(address) + " " + cause.reason(), true)) {
+        if (warned.tryAcquire(key(address) + " " + cause.reason())) {
             LOG.warn(
                     "A call to a listed host is not enlisted. A service with a current starter rejects its writes; those"
                             + " of any other service are not atomic, target={}, cause={}",
@@ -87,7 +88,7 @@ public final class KnownServers {
     }
 
     public void warnStreamOpenedOutside(URI address) {
-        if (warned.putIfAbsent(address.toString(), true)) {
+        if (warned.tryAcquire(address.toString())) {
             LOG.warn(
                     "A global transaction sent a message on a gRPC stream that was opened outside it, so the server's"
                             + " writes are not atomic. Write with unary calls, or send in"

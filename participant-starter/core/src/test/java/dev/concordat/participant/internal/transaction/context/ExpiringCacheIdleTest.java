@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

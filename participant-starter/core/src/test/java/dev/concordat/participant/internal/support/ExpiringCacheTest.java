@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.transaction.context;
+package dev.concordat.participant.internal.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

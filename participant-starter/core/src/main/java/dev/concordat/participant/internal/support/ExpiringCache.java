@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.transaction.context;
+package dev.concordat.participant.internal.support;
 
 import java.time.Duration;
 import java.util.Iterator;
