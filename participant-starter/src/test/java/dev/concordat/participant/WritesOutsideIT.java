@@ -8,6 +8,8 @@ import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,28 @@ class WritesOutsideIT {
                     .contains(
                             "Participation in global transactions, kind=RestClient, bean=restClient, status=participates")
                     .contains("Participation in global transactions, kind=executor");
+        }
+    }
+
+    @Test
+    void warningSaysThatStrictModeRejectsTheWriteOfAPoolTask(CapturedOutput output) throws Exception {
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+        try (RunningNotes app = RunningNotes.start("app", coordinator)) {
+            Notes notes = app.bean(Notes.class);
+            Runnable marked = () -> notes.write("marked");
+            pool.submit(GlobalTransactionContext.outside(marked)).get();
+            assertThat(warnings(output)).singleElement().asString().doesNotContain("strict");
+
+            pool.submit(() -> notes.write("a")).get();
+            pool.submit(() -> notes.write("b")).get();
+
+            assertThat(warnings(output))
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .contains("concordat.strict=true rejects", "Notes.write(Notes.java:");
+        } finally {
+            pool.shutdown();
         }
     }
 

@@ -37,7 +37,8 @@ public final class DirectSends {
             LOG.warn(
                     "Messages that this call sends bypass the outbox, and are published even if the global transaction aborts."
                             + " Send through a KafkaTemplate, RabbitTemplate or JmsTemplate bean, or opt out with"
-                            + " GlobalTransactionContext.outside(...), client={}, bean={}, caller={}",
+                            + " GlobalTransactionContext.outside(...)."
+                            + " concordat.strict=true rejects this, client={}, bean={}, caller={}",
                     client,
                     bean,
                     caller);

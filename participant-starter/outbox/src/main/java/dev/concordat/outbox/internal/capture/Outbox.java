@@ -139,7 +139,8 @@ public final class Outbox {
         if (transaction == null && SendingTransaction.isUntracked() && warnedOfUntracked.tryAcquire()) {
             LOG.warn(
                     "A message was sent under a JmsTransactionManager or RabbitTransactionManager that is not a bean, so that"
-                            + " manager's rollback does not withhold it. Declare the manager as a bean, transaction={}",
+                            + " manager's rollback does not withhold it. Declare the manager as a bean."
+                            + " concordat.strict=true rejects this, transaction={}",
                     scope.transaction());
         }
         return transaction == null

@@ -92,7 +92,8 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
                 }
                 LOG.warn(
                         "StreamBridge sends to this destination bypass the outbox, and are published even if a global transaction aborts."
-                                + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync, binder={}, destination={}",
+                                + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync."
+                                + " concordat.strict=true rejects this, binder={}, destination={}",
                         name,
                         destination);
             }

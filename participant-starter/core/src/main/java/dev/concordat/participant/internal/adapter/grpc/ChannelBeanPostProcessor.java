@@ -42,7 +42,8 @@ public final class ChannelBeanPostProcessor implements BeanPostProcessor, Priori
                 || Modifier.isPublic(bean.getClass().getModifiers())) {
             if (!mode.strict()) {
                 LOG.warn(
-                        "A custom gRPC channel propagates global transactions only if it uses GrpcClientPropagation, bean={}",
+                        "A custom gRPC channel propagates global transactions only if it uses GrpcClientPropagation."
+                                + " concordat.strict=true rejects it otherwise, bean={}",
                         name);
             } else if (!propagates(channel)) {
                 throw new IllegalStateException(

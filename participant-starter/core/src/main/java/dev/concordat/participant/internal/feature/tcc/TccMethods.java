@@ -79,7 +79,10 @@ public final class TccMethods {
                     "Let the bean's definition name its class, or add @Lazy(false).");
             mode.warnOrFail(
                     () -> LOG.warn(
-                            "A TCC bean is created late, problem={}, remedy={}", late.getMessage(), late.remedy()),
+                            "A TCC bean is created late."
+                                    + " concordat.strict=true rejects this, problem={}, remedy={}",
+                            late.getMessage(),
+                            late.remedy()),
                     () -> late);
         }
         TccMethod other = byName.put(method.name(), method);

@@ -10,7 +10,9 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +26,7 @@ public final class OutsideWrites {
     public enum Mode {
         /** Writes are allowed and not checked. */
         ALLOW,
-        /** Writes are allowed, and each call site that writes is logged once. */
+        /** Writes are allowed, and each call site that writes is logged once, the first few as warnings. */
         WARN,
         /** The server rejects the writes. */
         REFUSE
@@ -32,12 +34,15 @@ public final class OutsideWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutsideWrites.class);
     private static final int MAX_SITES = 1_000;
+    private static final int WARNINGS_PER_HOUR = 3;
+    private static final String WRITE = "A write outside of any global transaction is committed independently";
     private static final Duration LOG_INTERVAL = Duration.ofDays(1);
 
     private final Mode mode;
     private final CallSites sites;
     private final ContextlessWork contextless;
     private final WarnOnce warned;
+    private final WarnOnce hourlyWarnings;
     private final ExpiringCache<String, Long> commitCounts;
     private volatile boolean ready;
 
@@ -47,6 +52,7 @@ public final class OutsideWrites {
         this.mode = mode;
         this.sites = sites;
         this.warned = new WarnOnce(nanos);
+        this.hourlyWarnings = new WarnOnce(Duration.ofHours(1), nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
     }
 
@@ -82,10 +88,10 @@ public final class OutsideWrites {
                 : failure;
     }
 
-    /** Called when the driver reports that a statement has written. */
-    void onWrite() {
+    /** Called when the driver reports that a statement has written. See {@link ContextlessWork#wouldBeRejected} for the argument. */
+    void onWrite(BooleanSupplier strictModeRejects) {
         if (applies(Mode.WARN)) {
-            warn(sites.find());
+            warn(sites.find(), strictModeRejects);
         }
     }
 
@@ -93,7 +99,7 @@ public final class OutsideWrites {
      * Called before the commit of a local transaction that is not known to have written. Queries the server, with
      * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
      */
-    void beforeCommit(Connection connection, DriverView driver) throws SQLException {
+    void beforeCommit(Connection connection, DriverView driver, BooleanSupplier strictModeRejects) throws SQLException {
         if (!applies(Mode.WARN)) {
             return;
         }
@@ -104,7 +110,7 @@ public final class OutsideWrites {
         long count = commitCounts.get(site).orElse(0L) + 1;
         commitCounts.put(site, count);
         if (Long.bitCount(count) == 1 && driver.hasWritten(connection)) {
-            warn(site);
+            warn(site, strictModeRejects);
         }
     }
 
@@ -142,12 +148,23 @@ public final class OutsideWrites {
         }
     }
 
-    private void warn(String site) {
-        if (warned.tryAcquire(site)) {
+    /** Requests and tasks may share a call site, so the tasks' warning has its own key. */
+    private void warn(String site, BooleanSupplier strictModeRejects) {
+        boolean isNew = warned.tryAcquire(site);
+        String inTask = "task " + site;
+        if (!warned.hasWarned(inTask) && strictModeRejects.getAsBoolean() && warned.tryAcquire(inTask)) {
             LOG.warn(
-                    "A write outside of any global transaction is committed independently. If that"
-                            + " is intended, set concordat.participant.writes-outside=allow, at={}",
+                    WRITE + ". concordat.strict=true rejects it, because its task has no transaction context. "
+                            + ContextlessWork.REMEDY + ", at={}, thread={}",
+                    site,
+                    Thread.currentThread().getName());
+        } else if (isNew && IntStream.range(0, WARNINGS_PER_HOUR).anyMatch(hourlyWarnings::tryAcquire)) {
+            LOG.warn(
+                    WRITE + ". If that is intended, set concordat.participant.writes-outside=allow. Beyond "
+                            + WARNINGS_PER_HOUR + " in an hour, such call sites are logged at INFO, at={}",
                     site);
+        } else if (isNew) {
+            LOG.info(WRITE + ", at={}", site);
         }
     }
 }

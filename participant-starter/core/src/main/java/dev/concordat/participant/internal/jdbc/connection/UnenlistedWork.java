@@ -134,8 +134,13 @@ final class UnenlistedWork {
             contextlessWork().report(WRITE, null);
         } else if (written && BranchScope.current().isEmpty()) {
             hasWritten = true;
-            enlistment.outsideWrites().onWrite();
+            enlistment.outsideWrites().onWrite(this::wouldBeRejected);
         }
+    }
+
+    private boolean wouldBeRejected() {
+        return contextlessWork().wouldBeRejected()
+                && !enlistment.independentPackages().isCaller();
     }
 
     /** In strict mode the server has rejected every write. */
@@ -181,7 +186,7 @@ final class UnenlistedWork {
                     && driver.hasWritten(guard.connection())) {
                 contextlessWork().report(WRITE, null);
             } else {
-                enlistment.outsideWrites().beforeCommit(guard.connection(), driver);
+                enlistment.outsideWrites().beforeCommit(guard.connection(), driver, this::wouldBeRejected);
             }
         }
     }

@@ -70,7 +70,8 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                         DataSourceChain.leaves(name, dataSource).values())) {
             LOG.warn(
                     "An embedded database was created before the starter could wrap it, so writes to it"
-                            + " during global transactions are neither enlisted nor rejected, dataSource={}",
+                            + " during global transactions are neither enlisted nor rejected."
+                            + " concordat.strict=true rejects this, dataSource={}",
                     name);
         } else if (!returnsEnlistingConnections(name, dataSource)) {
             throw new InvalidSettingException(
@@ -98,7 +99,8 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                 if (!covered && !mode.strict() && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
                     LOG.warn(
                             "A bean uses an embedded database that is not a bean, so writes to it during"
-                                    + " global transactions are neither enlisted nor rejected, bean={}",
+                                    + " global transactions are neither enlisted nor rejected."
+                                    + " concordat.strict=true rejects this, bean={}",
                             name);
                     continue;
                 }

@@ -101,7 +101,8 @@ final class AnnotationConflicts {
 
     private static void warn(Conflict conflict) {
         LOG.warn(
-                "A @GlobalTransactional cannot work as declared, at={}, problem={}",
+                "A @GlobalTransactional cannot work as declared."
+                        + " concordat.strict=true rejects this, at={}, problem={}",
                 conflict.location,
                 conflict.problem);
     }

@@ -113,7 +113,11 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
             check.run();
         } catch (InvalidSettingException e) {
             mode.warnOrFail(
-                    () -> LOG.warn("An annotation has no effect, problem={}, remedy={}", e.getMessage(), e.remedy()),
+                    () -> LOG.warn(
+                            "An annotation has no effect."
+                                    + " concordat.strict=true rejects this, problem={}, remedy={}",
+                            e.getMessage(),
+                            e.remedy()),
                     () -> e);
         }
     }

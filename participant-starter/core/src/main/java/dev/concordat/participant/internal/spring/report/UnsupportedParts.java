@@ -46,7 +46,8 @@ public final class UnsupportedParts implements Participation.Source, SmartInitia
         Finding finding = new Finding(part, bean);
         if (findings.add(finding) && !excluded.contains(bean)) {
             LOG.warn(
-                    "A bean is not supported in global transactions, kind={}, bean={}, problem={}, exclusion={}",
+                    "A bean is not supported in global transactions. With concordat.single-transaction,"
+                            + " concordat.strict=true rejects it, kind={}, bean={}, problem={}, exclusion={}",
                     part.kind(),
                     bean,
                     part.problem(),

@@ -261,7 +261,8 @@ public final class CapturedContext {
         if (!participated && !scope.policy().strict()) {
             LOG.warn(
                     "A task on another thread failed before it joined its global"
-                            + " transaction, which continues without it, transaction={}, from={}",
+                            + " transaction, which continues without it."
+                            + " concordat.strict=true aborts the transaction, transaction={}, from={}",
                     scope.transaction(),
                     callSite,
                     failure);

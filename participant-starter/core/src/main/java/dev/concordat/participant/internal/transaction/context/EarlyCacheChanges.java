@@ -52,7 +52,8 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
                     "A method changes a cache before the global transaction is decided. Other callers"
                             + " can cache the old value again until then, and a cached value stays after an abort."
                             + " Set concordat.single-transaction=true at the initiator, or change the cache in a"
-                            + " @TransactionalEventListener, method={}",
+                            + " @TransactionalEventListener."
+                            + " concordat.strict=true rejects this, method={}",
                     name);
         }
     }

@@ -24,7 +24,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 public final class ContextlessWork {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContextlessWork.class);
-    private static final String REMEDY =
+    public static final String REMEDY =
             "Submit the task with GlobalTransactionContext.wrap(...) or to a Spring executor"
                     + " bean, so that it joins its caller's transaction, or opt out with GlobalTransactionContext.outside(...)";
 
@@ -66,6 +66,11 @@ public final class ContextlessWork {
             SnapshotGuard.failSubmitters();
         }
         return detected;
+    }
+
+    /** Whether strict mode is off, and would reject the current thread's writes. */
+    public boolean wouldBeRejected() {
+        return !isStrict() && Handover.lacksContext(true);
     }
 
     /** Checks work that is about to run without a scope; {@code work} describes it, such as "a write". */

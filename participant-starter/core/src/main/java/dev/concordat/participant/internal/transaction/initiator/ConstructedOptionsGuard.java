@@ -63,8 +63,8 @@ final class ConstructedOptionsGuard {
                 .incrementAndGet();
         if (uses <= WARNINGS_PER_MINUTE) {
             LOG.warn(
-                    "GlobalTransactionOptions came from a constructor. " + RISK + REMEDY
-                            + ", name={}, omittingMoreThisMinute={}, executedAt={}, constructedAt={}",
+                    "GlobalTransactionOptions came from a constructor. concordat.strict=true rejects them. " + RISK
+                            + REMEDY + ", name={}, omittingMoreThisMinute={}, executedAt={}, constructedAt={}",
                     options.name(),
                     uses == WARNINGS_PER_MINUTE,
                     executedAt,

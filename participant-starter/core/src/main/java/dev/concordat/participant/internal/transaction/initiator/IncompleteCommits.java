@@ -5,6 +5,8 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -13,15 +15,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports transactions that returned to their caller before every participant had confirmed the commit. The caller's next read
- * may miss such a commit. Logs at most one warning per participant in 10 seconds. Thread-safe.
+ * may miss such a commit. Logs at most one warning per participant in 10 minutes, with the number of such commits since the previous one. Thread-safe.
  */
 public final class IncompleteCommits {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncompleteCommits.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofMinutes(10);
 
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final WarnOnce warned;
+    private final Map<String, Integer> unreported = new ConcurrentHashMap<>();
 
     public IncompleteCommits(LongSupplier nanoTime) {
         this.warned = new WarnOnce(INTERVAL, nanoTime);
@@ -39,17 +42,24 @@ public final class IncompleteCommits {
      */
     void report(TransactionId transaction, Collection<String> participants, Duration waited) {
         for (String participant : participants) {
-            if (waited.isZero() || !warned.tryAcquire(participant)) {
-                continue;
+            if (!waited.isZero()) {
+                warn(participant, transaction, waited);
             }
+        }
+        listeners.forEach(participants::forEach);
+    }
+
+    private void warn(String participant, TransactionId transaction, Duration waited) {
+        unreported.merge(participant, 1, Integer::sum);
+        if (warned.tryAcquire(participant)) {
             LOG.warn(
                     "A global transaction is committed, but its method returned before a participant confirmed the commit."
                             + " Until it does, its database shows the old data. Check the participant's health and log, or"
-                            + " raise concordat.await-completion, participant={}, transaction={}, waited={}",
+                            + " raise concordat.await-completion, participant={}, transaction={}, waited={}, sinceLastWarning={}",
                     participant,
                     transaction,
-                    waited);
+                    waited,
+                    unreported.remove(participant));
         }
-        listeners.forEach(participants::forEach);
     }
 }

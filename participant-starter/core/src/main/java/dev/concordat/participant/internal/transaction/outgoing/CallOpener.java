@@ -156,7 +156,7 @@ public final class CallOpener {
             strictMode.warnOrFail(
                     () -> LOG.warn(
                             "Two requests share the branch of one call, so the first one's writes are rolled back. "
-                                    + remedy + ", target={}",
+                                    + remedy + ". concordat.strict=true rejects this, target={}",
                             CallTarget.of(address)),
                     () -> reject(
                             scope,
@@ -331,7 +331,8 @@ public final class CallOpener {
             LOG.warn(
                     "A host that is called during global transactions is in neither concordat.propagation.hosts nor"
                             + " concordat.propagation.excluded-hosts. A service with a current starter rejects writes"
-                            + " in these calls; the writes of any other service are not atomic, host={}",
+                            + " in these calls; the writes of any other service are not atomic."
+                            + " concordat.strict=true rejects the requests that may write, host={}",
                     callTarget.host().isEmpty() ? callTarget : callTarget.host());
         }
     }

@@ -72,7 +72,8 @@ public final class KnownServers {
             LOG.warn(
                     "A server on a listed host responded without Concordat-Branches, so it does not participate and"
                             + " its writes are not atomic. Add a current starter there and let proxies forward the"
-                            + " header, or add it to concordat.propagation.excluded-hosts, target={}",
+                            + " header, or add it to concordat.propagation.excluded-hosts."
+                            + " concordat.strict=true rejects this, target={}",
                     CallTarget.of(address));
         }
     }
@@ -81,7 +82,8 @@ public final class KnownServers {
         if (warned.tryAcquire(key(address) + " " + cause.reason())) {
             LOG.warn(
                     "A call to a listed host is not enlisted. A service with a current starter rejects its writes; those"
-                            + " of any other service are not atomic, target={}, cause={}",
+                            + " of any other service are not atomic."
+                            + " concordat.strict=true rejects calls to those, target={}, cause={}",
                     CallTarget.of(address),
                     cause.detail());
         }
@@ -92,7 +94,8 @@ public final class KnownServers {
             LOG.warn(
                     "A global transaction sent a message on a gRPC stream that was opened outside it, so the server's"
                             + " writes are not atomic. Write with unary calls, or send in"
-                            + " GlobalTransactionContext.outside(...), target={}",
+                            + " GlobalTransactionContext.outside(...)."
+                            + " concordat.strict=true rejects this, target={}",
                     CallTarget.of(address));
         }
     }

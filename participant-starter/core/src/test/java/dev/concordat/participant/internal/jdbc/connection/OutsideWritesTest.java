@@ -39,9 +39,9 @@ class OutsideWritesTest {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 3; i++) {
-            writes.onWrite();
+            writes.onWrite(() -> false);
         }
-        writes.onWrite();
+        writes.onWrite(() -> false);
 
         assertThat(warnings(output)).isEqualTo(2);
         assertThat(output).contains("OutsideWritesTest.writingCallSiteIsLoggedOnce(OutsideWritesTest.java:");
@@ -49,8 +49,8 @@ class OutsideWritesTest {
 
     @Test
     void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient()).onWrite();
-        ready(Mode.ALLOW).onWrite();
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient()).onWrite(() -> false);
+        ready(Mode.ALLOW).onWrite(() -> false);
 
         assertThat(warnings(output)).isZero();
     }
@@ -75,7 +75,8 @@ class OutsideWritesTest {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 15; i++) {
-            writes.beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+            writes.beforeCommit(
+                    server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> false);
         }
 
         assertThat(server.sent()).hasSize(4);
@@ -88,7 +89,8 @@ class OutsideWritesTest {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 2; i++) {
-            writes.beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+            writes.beforeCommit(
+                    server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> false);
         }
 
         assertThat(server.sent()).hasSize(1);
@@ -100,9 +102,27 @@ class OutsideWritesTest {
         ScriptedDatabase server = new ScriptedDatabase("app");
 
         new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient())
-                .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
-        ready(Mode.REFUSE).beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+                .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> false);
+        ready(Mode.REFUSE)
+                .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> false);
 
         assertThat(server.sent()).isEmpty();
+    }
+
+    @Test
+    void onlyTheFirstOrdinaryCallSitesAreWarnings(CapturedOutput output) {
+        OutsideWrites writes = ready(Mode.WARN);
+
+        writes.onWrite(() -> false);
+        writes.onWrite(() -> false);
+        writes.onWrite(() -> false);
+        writes.onWrite(() -> false);
+        writes.onWrite(() -> true);
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("WARN") && line.contains("A write outside")))
+                .hasSize(4)
+                .last()
+                .asString()
+                .contains("concordat.strict=true rejects");
     }
 }
