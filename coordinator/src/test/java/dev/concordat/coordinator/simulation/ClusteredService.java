@@ -5,6 +5,7 @@ import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchAction;
 import dev.concordat.participant.internal.transaction.branch.BranchClusterCheck;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -221,7 +222,7 @@ final class ClusteredService {
                 registry.calls().recordResponse(call, unchecked ? votes : echo.check(votes, registry));
             } else {
                 registry.calls().recordErrorResponse(call, BranchesHeader.parse(response.branches()));
-                registry.setRollbackOnly("requested", "a call failed");
+                registry.setRollbackOnly(AbortCode.REQUESTED, "a call failed");
             }
             callback.run();
         });

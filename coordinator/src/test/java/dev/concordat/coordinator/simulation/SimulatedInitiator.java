@@ -6,6 +6,7 @@ import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LockResult;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.initiator.CompletionPlan;
@@ -416,9 +417,9 @@ final class SimulatedInitiator {
             return;
         }
         if (kind == Kind.ABANDONED) {
-            registry.setRollbackOnly("requested", "the work failed");
+            registry.setRollbackOnly(AbortCode.REQUESTED, "the work failed");
         } else if (context.eventQueue.now() >= deadline) {
-            registry.setRollbackOnly("deadline-passed", "its time was up");
+            registry.setRollbackOnly(AbortCode.DEADLINE_PASSED, "its time was up");
         }
         if (context.groups) {
             atNextMeeting(() -> runStep(CompletionPlan.of(registry.sealForCompletion())));

@@ -1,6 +1,7 @@
 package dev.concordat.participant;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.protocol.TransactionId;
@@ -31,9 +32,9 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
     public void setRollbackOnly(String reason) {
         if (scope.isReadOnly()) {
             // The response to a call that is not enlisted has no vote that could carry the rollback-only flag.
-            scope.branches().setGlobalRollbackOnly(new AbortCause("requested", reason));
+            scope.branches().setGlobalRollbackOnly(new AbortCause(AbortCode.REQUESTED, reason));
         } else {
-            scope.branches().setRollbackOnly("requested", reason);
+            scope.branches().setRollbackOnly(AbortCode.REQUESTED, reason);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.adapter.contextpropagation.BranchScopeAccessor;
 import dev.concordat.participant.internal.adapter.reactor.ContextlessPipelines;
 import dev.concordat.participant.internal.adapter.reactor.ReactorPropagation;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
@@ -218,7 +219,7 @@ class ReactorSubscriptionsTest {
 
         inTransaction(false, () -> {
             var unused = slow.asMono().then(pipeline()).toFuture();
-            BranchScope.current().orElseThrow().branches().setRollbackOnly("lost-call", "no response");
+            BranchScope.current().orElseThrow().branches().setRollbackOnly(AbortCode.LOST_CALL, "no response");
         });
         slow.tryEmitEmpty().orThrow();
 

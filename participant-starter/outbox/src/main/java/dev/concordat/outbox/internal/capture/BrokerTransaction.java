@@ -1,6 +1,7 @@
 package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class BrokerTransaction {
             if (!withdrawal.getAsBoolean() && scope != null) {
                 scope.branches()
                         .setRollbackOnly(
-                                "rolled-back",
+                                AbortCode.ROLLED_BACK,
                                 "a broker's transaction was rolled back after a local transaction inside it had stored its messages");
             }
         }

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.Receipts;
 import dev.concordat.outbox.internal.store.OutboxStore;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.spi.Enlistment;
 import java.util.List;
@@ -64,7 +65,8 @@ final class ScopeMessages {
     private static void abort(BranchScope scope, RuntimeException cause) {
         scope.branches()
                 .setRollbackOnly(
-                        "branch-refused", "a message could not be stored in the outbox: " + Receipts.describe(cause));
+                        AbortCode.BRANCH_REFUSED,
+                        "a message could not be stored in the outbox: " + Receipts.describe(cause));
     }
 
     private void begin(Message message, HeldBranches held) {

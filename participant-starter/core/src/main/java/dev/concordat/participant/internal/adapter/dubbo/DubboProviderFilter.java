@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.dubbo;
 
 import dev.concordat.participant.internal.support.DaemonThreads;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
@@ -162,7 +163,11 @@ public final class DubboProviderFilter implements Filter {
         setProblem(response, problem);
         if (problem.slug().equals(FORWARDED)) {
             // No branch list, which the forwarding service would return as its own.
-            attach(response, Map.of(AbortHeader.NAME, new AbortHeader("no-participant", problem.detail()).format()));
+            attach(
+                    response,
+                    Map.of(
+                            AbortHeader.NAME,
+                            new AbortHeader(AbortCode.NO_PARTICIPANT.wireName(), problem.detail()).format()));
         } else {
             attach(response, problem.rejectionHeaders());
         }

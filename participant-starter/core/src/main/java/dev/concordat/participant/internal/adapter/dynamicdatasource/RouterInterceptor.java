@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.dynamicdatasource;
 import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
 import com.baomidou.dynamic.datasource.tx.TransactionContext;
 import dev.concordat.participant.internal.jdbc.datasource.RoutedSources;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
@@ -85,7 +86,7 @@ final class RouterInterceptor implements MethodInterceptor {
         connection.close();
         String reason = "the DataSource '" + name + "' has routed to a source that the starter has not enlisted, so its"
                 + " writes would stay after an abort. Add the source with addDataSource before the local transaction begins";
-        scope.branches().setRollbackOnly("branch-refused", reason);
+        scope.branches().setRollbackOnly(AbortCode.BRANCH_REFUSED, reason);
         throw Guards.refuse(scope.transaction(), reason);
     }
 }

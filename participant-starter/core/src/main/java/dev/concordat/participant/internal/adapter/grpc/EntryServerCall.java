@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.adapter.grpc;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import io.grpc.Context;
 import io.grpc.Context.CancellationListener;
@@ -130,7 +131,7 @@ public final class EntryServerCall<Q, R> extends SimpleForwardingServerCall<Q, R
 
     private static void abort(BranchScope scope, String detail) {
         if (!scope.isReadOnly() && !scope.branches().isSealed()) {
-            scope.branches().setRollbackOnly("requested", detail);
+            scope.branches().setRollbackOnly(AbortCode.REQUESTED, detail);
         }
     }
 

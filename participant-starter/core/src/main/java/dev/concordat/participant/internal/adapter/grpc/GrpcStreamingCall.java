@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.adapter.grpc;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CallOrigin;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
@@ -45,7 +46,7 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
         LenientCall call = origin.openReadOnly(
                         GrpcMapping.httpMethod(method),
                         address,
-                        new AbortCause("streaming-call", GrpcMapping.STREAMS_ARE_READ_ONLY))
+                        new AbortCause(AbortCode.STREAMING_CALL, GrpcMapping.STREAMS_ARE_READ_ONLY))
                 .orElseThrow();
         Map<String, String> marker = call.headers(null);
         copies.setOwn(marker);
@@ -109,7 +110,7 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
         }
         return GrpcMapping.aborted(CallOpener.reject(
                 call.scope(),
-                "no-participant",
+                AbortCode.NO_PARTICIPANT,
                 CallTarget.of(address) + " does not participate in global transactions, so it may write in this stream."
                         + " Add the starter there, or give up atomicity with concordat.propagation.excluded-hosts"));
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.okhttp;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
@@ -87,7 +88,7 @@ public final class OkHttpAdapter {
                 && calls.isListed(call.request().url().uri())) {
             throw CallOpener.reject(
                     scope,
-                    "lost-call",
+                    AbortCode.LOST_CALL,
                     "concordat.strict=true rejects the call, because an interceptor runs before the starter's, which"
                             + " cannot detect its failures. Call OkHttpPropagation.addTo(builder) last");
         }

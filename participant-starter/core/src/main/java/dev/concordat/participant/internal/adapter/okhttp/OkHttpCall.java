@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.okhttp;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import dev.concordat.participant.internal.transaction.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
@@ -92,7 +93,7 @@ final class OkHttpCall {
         if (calls.isStrict()) {
             throw CallOpener.reject(
                     origin.scope(),
-                    "lost-call",
+                    AbortCode.LOST_CALL,
                     "concordat.strict=true rejects writes through this version of Retrofit, because a failure of its"
                             + " converter cannot be detected. Use Retrofit 3");
         }

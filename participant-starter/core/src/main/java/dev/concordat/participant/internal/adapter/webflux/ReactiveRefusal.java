@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.webflux;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
@@ -81,7 +82,7 @@ public final class ReactiveRefusal implements WebFilter {
         if (!SAFE.contains(method)) {
             scope.branches()
                     .setGlobalRollbackOnly(new AbortCause(
-                            AbortHeader.UNLISTED_HOST,
+                            AbortCode.UNLISTED_HOST,
                             "a " + method + " may write, and the service runs on Spring WebFlux, which must be replaced"
                                     + " with Spring MVC before it can participate"));
             return send(response, REFUSAL);

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.coordinator.request;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +44,13 @@ public sealed interface CommitReply {
     record NothingDecided(String reason, String detail) implements CommitReply {
 
         /** The reason if a retry may succeed. */
-        public static final String UNAVAILABLE = "coordinator-unavailable";
+        public static final String UNAVAILABLE = AbortCode.COORDINATOR_UNAVAILABLE.wireName();
 
         /** The reason if a retry would be rejected too. */
-        public static final String REJECTED = "coordinator-rejected";
+        public static final String REJECTED = AbortCode.COORDINATOR_REJECTED.wireName();
 
         /** The reason if the last attempt failed in the TLS handshake. */
-        public static final String TLS_FAILURE = "tls-failure";
+        public static final String TLS_FAILURE = AbortCode.TLS_FAILURE.wireName();
 
         /** Creates the reply for a request that no coordinator accepted. */
         public NothingDecided(String detail) {

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.coordinator.request;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.internal.ReceiptsHeader;
@@ -24,7 +25,8 @@ public record DecisionResponse(int status, String type, String transactionStatus
         if (status == OK) {
             return switch (transactionStatus) {
                 case "committed", "committing" -> new CommitReply.Committed(transactionStatus.equals("committed"));
-                case "aborted", "aborting" -> new CommitReply.Aborted(reason.isEmpty() ? "requested" : reason);
+                case "aborted", "aborting" ->
+                    new CommitReply.Aborted(reason.isEmpty() ? AbortCode.REQUESTED.wireName() : reason);
                 default -> new CommitReply.Unknown("the response has no status");
             };
         }

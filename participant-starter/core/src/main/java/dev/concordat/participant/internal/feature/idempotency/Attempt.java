@@ -5,6 +5,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.demarcation.RollbackRules;
@@ -130,9 +131,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         }
         scope.branches().seal();
         if (hasWork()) {
-            scope.branches()
-                    .setRollbackOnly(
-                            AbortReason.REQUESTED.wireName(), "another thread wrote after the call had failed");
+            scope.branches().setRollbackOnly(AbortCode.REQUESTED, "another thread wrote after the call had failed");
         }
         return true;
     }
@@ -161,13 +160,12 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
                     && !scope.tasks().wasAnySubmitted()) {
                 onePhaseResult = text;
             } else if (!storeInBranchOrStep(text)) {
-                scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), CLAIM_LOST);
+                scope.branches().setRollbackOnly(AbortCode.DEADLINE_PASSED, CLAIM_LOST);
             }
         } catch (RuntimeException | Error e) {
             // Otherwise noRollbackFor could commit the work without its key.
             scope.branches()
-                    .setRollbackOnly(
-                            AbortReason.REQUESTED.wireName(), "the result for its idempotency key could not be stored");
+                    .setRollbackOnly(AbortCode.REQUESTED, "the result for its idempotency key could not be stored");
             throw e;
         }
     }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.listeners;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.LocalBranches;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
@@ -166,7 +167,8 @@ public final class ListenerFeature implements TransactionFeature {
             } catch (IllegalStateException refused) {
                 scope.branches()
                         .setRollbackOnly(
-                                "branch-refused", "its listeners cannot wait for the outcome: " + refused.getMessage());
+                                AbortCode.BRANCH_REFUSED,
+                                "its listeners cannot wait for the outcome: " + refused.getMessage());
             }
         }
 

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.listeners;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.lock.LockClient;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OutcomeMarker;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.BranchId;
@@ -50,7 +51,7 @@ final class RecordedCommit {
             return reply.isOk() ? Optional.empty() : Optional.of(causeOf(reply));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of(new AbortCause("requested", "the thread was interrupted before the commit"));
+            return Optional.of(new AbortCause(AbortCode.REQUESTED, "the thread was interrupted before the commit"));
         }
     }
 
@@ -58,8 +59,8 @@ final class RecordedCommit {
         String reason =
                 switch (reply.problem()) {
                     case "transaction-aborted" -> reply.reason();
-                    case LockClient.Reply.NO_RESPONSE, "overloaded" -> "coordinator-unavailable";
-                    default -> "coordinator-rejected";
+                    case LockClient.Reply.NO_RESPONSE, "overloaded" -> AbortCode.COORDINATOR_UNAVAILABLE.wireName();
+                    default -> AbortCode.COORDINATOR_REJECTED.wireName();
                 };
         return new AbortCause(
                 reason,

@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.ResourceTag;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
@@ -84,7 +85,7 @@ public final class PlaceholderBranches implements ParticipantResource {
     private static BranchRefusedException tooLarge(BranchKey guarded, String detail) {
         BranchScope.current().ifPresent(scope -> scope.branches()
                 .setGlobalRollbackOnly(new AbortCause(
-                        AbortHeader.TOO_LARGE, "a TCC try under a lock needs a second branch: " + detail)));
+                        AbortCode.TOO_LARGE, "a TCC try under a lock needs a second branch: " + detail)));
         return refused(guarded, AbortHeader.TOO_LARGE + ": " + detail);
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.onephase;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
@@ -42,7 +43,7 @@ final class OnePhaseCompletion implements Completion {
                         ? aborted
                         : new GlobalTransactionAbortedException(
                                 id,
-                                "vote-refused",
+                                AbortCode.VOTE_REFUSED.wireName(),
                                 "its one-phase commit failed: " + result.failure(),
                                 result.failure());
             case UNKNOWN ->

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.saga;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
@@ -13,7 +14,6 @@ import java.util.function.Supplier;
 /** Marks the calls of a saga, and detects callees that would not keep its order. */
 final class SagaCalls implements ScopeExtension {
 
-    private static final String UNSUPPORTED = "saga-unsupported";
     private static final int BAD_REQUEST = 400;
 
     private final BranchScope scope;
@@ -34,7 +34,7 @@ final class SagaCalls implements ScopeExtension {
             return Optional.empty();
         }
         return Optional.of(new AbortHeader(
-                UNSUPPORTED,
+                AbortCode.SAGA_UNSUPPORTED.wireName(),
                 callee.get() + " returned 400 without the header " + BranchesHeader.NAME
                         + ", as a starter does that does not support sagas. Upgrade every service that a saga calls"));
     }
@@ -47,7 +47,7 @@ final class SagaCalls implements ScopeExtension {
                 .findFirst()
                 .ifPresent(entry -> scope.branches()
                         .setGlobalRollbackOnly(new AbortCause(
-                                UNSUPPORTED,
+                                AbortCode.SAGA_UNSUPPORTED,
                                 "branch " + entry.branch() + " of " + entry.participant()
                                         + " was not enlisted as a step, so it is cancelled in no"
                                         + " particular order. " + callee.get()

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.protocol.BranchId;
@@ -102,7 +103,8 @@ public abstract class LocalBranch {
     public final void markEndedExternally() {
         scope.branches()
                 .setRollbackOnly(
-                        "ended-elsewhere", "the local transaction of branch " + key().branch() + " was ended by SQL");
+                        AbortCode.ENDED_ELSEWHERE,
+                        "the local transaction of branch " + key().branch() + " was ended by SQL");
     }
 
     public final void recordRollback() {

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
@@ -103,7 +104,10 @@ final class OnePhaseCommitter implements OnePhaseOutcome.Fence {
                 outcome,
                 outcome == OnePhaseOutcome.ABORTED
                         ? new GlobalTransactionAbortedException(
-                                key.transaction(), "vote-refused", "its one-phase commit failed: " + failure, failure)
+                                key.transaction(),
+                                AbortCode.VOTE_REFUSED.wireName(),
+                                "its one-phase commit failed: " + failure,
+                                failure)
                         : failure);
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.branch;
 
 import dev.concordat.participant.internal.detection.Callers;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 
@@ -18,7 +19,7 @@ final class SpringBatchGuard {
     /** Checks a statement of a branch. Spring Batch catches the exception, so the transaction also becomes rollback-only. */
     static void check(BranchScope scope, String sql) {
         if (sql.startsWith("UPDATE ") && sql.contains("STEP_EXECUTION") && Callers.isRepositoryOfBatchStep()) {
-            scope.branches().setRollbackOnly("vote-refused", REASON);
+            scope.branches().setRollbackOnly(AbortCode.VOTE_REFUSED, REASON);
             throw Guards.refuse(scope.transaction(), REASON);
         }
     }

@@ -20,6 +20,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
@@ -255,7 +256,7 @@ public final class BranchEnlistment {
     }
 
     private static BranchRefusedException heldTwice(BranchScope scope, String detail) {
-        scope.branches().setGlobalRollbackOnly(new AbortCause("held-twice", detail));
+        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortCode.HELD_TWICE, detail));
         return Guards.refuse(scope.transaction(), detail);
     }
 
@@ -348,7 +349,7 @@ public final class BranchEnlistment {
             return found;
         }
         String reason = ((Location.NotFound) location).reason();
-        scope.branches().setRollbackOnly("vote-refused", reason);
+        scope.branches().setRollbackOnly(AbortCode.VOTE_REFUSED, reason);
         throw Guards.refuse(scope.transaction(), reason);
     }
 

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection.Work;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import java.sql.Connection;
@@ -129,7 +130,9 @@ final class ConnectionTransaction {
         if (original.isSessionOf(connection())) {
             return;
         }
-        current.scope().branches().setRollbackOnly("vote-refused", "the driver switched its physical connection");
+        current.scope()
+                .branches()
+                .setRollbackOnly(AbortCode.VOTE_REFUSED, "the driver switched its physical connection");
         current.openBranch().rollBack(connection());
         throw Refusals.sessionSwitched(current.key().transaction());
     }

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -340,7 +341,7 @@ final class TargetConnection implements ApplicationConnection {
         }
         if (written) {
             BranchScope scope = BranchScope.current().orElseThrow();
-            scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
+            scope.branches().setRollbackOnly(AbortCode.UNSEEN_WORK, "a write used the unwrapped driver connection");
             throw Refusals.unwrapInConversation(scope.transaction());
         }
     }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
@@ -122,7 +123,7 @@ final class UnenlistedWork {
         if (autoCommitScope != null && guard.wasDisabledExternally()) {
             autoCommitScope
                     .branches()
-                    .setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
+                    .setRollbackOnly(AbortCode.AUTO_COMMIT_WRITE, "the read-only mode was switched off by SQL");
             throw Refusals.autoCommitWrite(autoCommitScope.transaction(), null);
         }
         if (warnsOfContextlessWrite()

@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.Conversation.Call;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.spi.VoteOutcome;
-import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -88,7 +88,7 @@ final class CallEnlistment implements HeldEnlistment {
         OnePhaseCommit.of(scope).ifPresent(state -> held.transaction().allowOnePhase(state));
         VoteOutcome result = held.vote();
         if (held.conversation().isStopped()) {
-            scope.branches().setRollbackOnly(AbortReason.PARTICIPANT_UNREACHABLE.wireName(), HeldState.Stopped.REASON);
+            scope.branches().setRollbackOnly(AbortCode.PARTICIPANT_UNREACHABLE, HeldState.Stopped.REASON);
         }
         boolean hasCalls = held.conversation().hasIncomingCalls();
         return new VoteResult(held.key().branch(), result.vote(), result.detail(), hasCalls);

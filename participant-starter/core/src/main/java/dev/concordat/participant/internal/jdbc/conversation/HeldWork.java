@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
@@ -184,7 +185,7 @@ public final class HeldWork extends LocalBranch {
         if (held.conversation().nestedCommitCount() != initialNestedCommits) {
             scope().branches()
                     .setRollbackOnly(
-                            "undone-inner-work",
+                            AbortCode.UNDONE_INNER_WORK,
                             "the local transaction of branch " + id()
                                     + " was rolled back, fully or partly, which also undid the work of"
                                     + " nested calls and other threads in the same database");
@@ -283,7 +284,7 @@ public final class HeldWork extends LocalBranch {
     private void recordFailedStatement(SQLException failure) {
         scope().branches()
                 .setRollbackOnly(
-                        "rolled-back",
+                        AbortCode.ROLLED_BACK,
                         "a statement outside a local transaction failed, which ended the work in branch "
                                 + key().branch()
                                 + " (SQLSTATE " + failure.getSQLState() + "). To continue after such a failure, run the"
@@ -351,7 +352,7 @@ public final class HeldWork extends LocalBranch {
             // No later work counts as a retry of a write whose caller has seen no failure.
             scope().branches()
                     .setRollbackOnly(
-                            "rolled-back",
+                            AbortCode.ROLLED_BACK,
                             "a connection with auto-commit off was closed without a commit, which undid its write. Put"
                                     + " @Transactional on the method, or switch auto-commit on in the pool");
         }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.embedded;
 
 import dev.concordat.participant.internal.support.Closing;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
@@ -124,7 +125,7 @@ public final class RefusingDataSource extends DelegatingDataSource implements Cl
                 }
                 throw Guards.WRITES.rejectWrite(scope, "a statement tried to write to " + kind, null);
             }
-            scope.branches().setRollbackOnly("branch-refused", reason);
+            scope.branches().setRollbackOnly(AbortCode.BRANCH_REFUSED, reason);
             throw Guards.refuse(scope.transaction(), reason);
         });
     }

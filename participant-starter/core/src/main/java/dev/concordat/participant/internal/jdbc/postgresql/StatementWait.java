@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
-import dev.concordat.protocol.AbortReason;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -148,7 +148,7 @@ final class StatementWait {
         if (reason instanceof CancelReason.Deadlock deadlock) {
             // The whole transaction must end, even if the application catches the exception.
             BranchScope.current().ifPresent(scope -> scope.branches()
-                    .setGlobalRollbackOnly(new AbortCause(AbortReason.DEADLOCK.wireName(), deadlock.cycle())));
+                    .setGlobalRollbackOnly(new AbortCause(AbortCode.DEADLOCK, deadlock.cycle())));
             return new SQLException(
                     "Transaction " + key.transaction() + " was aborted to break a deadlock: " + deadlock.cycle(),
                     DEADLOCK_DETECTED,

@@ -10,13 +10,14 @@ import dev.concordat.protocol.BranchId;
  */
 public record AbortCause(String reason, String detail) {
 
-    /** The reason when a call of a saga has failed after one of its steps took effect. */
-    public static final String FAILED_CALL = "failed-call";
+    public AbortCause(AbortCode code, String detail) {
+        this(code.wireName(), detail);
+    }
 
     /** Returns the cause for a step that a retry of its call would see, and that a commit would then cancel. */
     public static AbortCause ofFailedCall(BranchId step) {
         return new AbortCause(
-                FAILED_CALL,
+                AbortCode.FAILED_CALL,
                 "a call failed after its step " + step
                         + " may have taken effect. Retry the whole saga, or let the callee fail inside the try");
     }

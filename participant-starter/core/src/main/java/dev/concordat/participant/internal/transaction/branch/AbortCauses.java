@@ -11,7 +11,7 @@ final class AbortCauses {
     private @Nullable AbortCause first;
     private @Nullable AbortCause global;
 
-    void add(String reason, String detail) {
+    void add(AbortCode reason, String detail) {
         add(new AbortCause(reason, detail));
     }
 

@@ -21,9 +21,6 @@ import java.util.Set;
  */
 public final class BranchClusterCheck {
 
-    /** The reason of the abort. */
-    public static final String WRONG_CLUSTER = "wrong-cluster";
-
     private final OwningCluster cluster;
     private final Map<BranchId, Entry> misplaced = new LinkedHashMap<>();
 
@@ -41,7 +38,7 @@ public final class BranchClusterCheck {
             if (accept(entry)) {
                 accepted.add(entry);
             } else {
-                registry.setGlobalRollbackOnly(new AbortCause(WRONG_CLUSTER, explain(entry)));
+                registry.setGlobalRollbackOnly(new AbortCause(AbortCode.WRONG_CLUSTER, explain(entry)));
             }
         }
         return accepted.size() == header.branches().size() ? header : new BranchesHeader(accepted);

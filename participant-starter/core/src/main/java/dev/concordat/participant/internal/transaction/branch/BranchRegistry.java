@@ -172,12 +172,16 @@ public final class BranchRegistry {
     }
 
     /** Marks the transaction rollback-only. The first reason is kept. */
-    public synchronized void setRollbackOnly(String reason, String detail) {
-        causes.add(reason, detail);
+    public synchronized void setRollbackOnly(AbortCause cause) {
+        causes.add(cause);
+    }
+
+    public void setRollbackOnly(AbortCode reason, String detail) {
+        setRollbackOnly(new AbortCause(reason, detail));
     }
 
     /**
-     * Marks the whole global transaction rollback-only. Unlike after {@link #setRollbackOnly(String, String)}, a caller
+     * Marks the whole global transaction rollback-only. Unlike after {@link #setRollbackOnly(AbortCause)}, a caller
      * cannot treat this call as failed and commit without it. The first cause is kept.
      */
     public synchronized void setGlobalRollbackOnly(AbortCause cause) {

@@ -184,7 +184,7 @@ public final class CallBranches {
             lifecycle.close(call, new Lost(participant, false));
             anyLost = true;
             if (!toleratesLostCalls) {
-                causes.add("lost-call", detail);
+                causes.add(AbortCode.LOST_CALL, detail);
             }
         }
     }
@@ -222,7 +222,7 @@ public final class CallBranches {
             if (!toleratesLostCalls
                     || header.branches().stream()
                             .anyMatch(entry -> entry.vote() == null || StepIds.isStep(entry.branch()))) {
-                causes.add("lost-call", detail);
+                causes.add(AbortCode.LOST_CALL, detail);
             }
         }
     }
@@ -257,7 +257,7 @@ public final class CallBranches {
             branches.put(entry.branch(), new Voted(entry.participant(), vote));
             if (vote == Vote.REFUSED) {
                 causes.add(
-                        "vote-refused",
+                        AbortCode.VOTE_REFUSED,
                         "branch " + entry.branch() + " of " + entry.participant() + " refused"
                                 + (entry.cause() == null ? "" : ": " + entry.cause()));
             }

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.transaction.branch;
 
-import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Limits;
 
@@ -14,7 +13,7 @@ final class ExceededLimit {
 
     static AbortCause branches() {
         return new AbortCause(
-                AbortHeader.TOO_LARGE,
+                AbortCode.TOO_LARGE,
                 "the transaction exceeds the limit of " + Limits.MAX_BRANCHES + " branches. Each local transaction that"
                         + " writes is one branch; those that only read do not count. Combine writes in one @Transactional"
                         + " method or in one call, or use @GlobalTransactional(prepare = ON_REQUEST), which needs one"
@@ -23,7 +22,7 @@ final class ExceededLimit {
 
     static AbortCause operations() {
         return new AbortCause(
-                AbortHeader.TOO_LARGE,
+                AbortCode.TOO_LARGE,
                 "the transaction exceeds the limit of " + MAX_OPERATIONS + " calls and local transactions in one"
                         + " method or request, including those that only read. Process several items per call or per"
                         + " local transaction");
@@ -31,7 +30,7 @@ final class ExceededLimit {
 
     static AbortCause depth(BranchId parent) {
         return new AbortCause(
-                AbortHeader.TOO_LARGE,
+                AbortCode.TOO_LARGE,
                 "the transaction exceeds the limit on call depth at branch " + parent + ": a branch id grows with each"
                         + " nested call and has at most " + BranchId.MAX_LENGTH + " characters, which allows up to "
                         + BranchId.MAX_LENGTH / 2 + " levels. Check for services that call each other in a loop, or"

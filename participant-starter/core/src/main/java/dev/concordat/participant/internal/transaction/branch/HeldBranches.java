@@ -95,7 +95,7 @@ final class HeldBranches {
         return previous == null || previous.equals(reported)
                 ? Optional.empty()
                 : Optional.of(new AbortCause(
-                        "held-twice",
+                        AbortCode.HELD_TWICE,
                         "branch " + entry.branch() + " is held open by two instances: " + previous.entry(entry.branch())
                                 + " and " + entry));
     }
@@ -153,7 +153,7 @@ final class HeldBranches {
     Optional<AbortCause> findFailedWork() {
         if (withFailedWork.contains(ANY) && !(held.isEmpty() && alsoListed.isEmpty())) {
             return Optional.of(new AbortCause(
-                    "lost-call",
+                    AbortCode.LOST_CALL,
                     "a call, here or in a called service, ended without a usable response, and it may have written in a"
                             + " held local transaction, from which its work cannot be removed"));
         }
@@ -170,7 +170,7 @@ final class HeldBranches {
     private AbortCause failedWorkCause(BranchId branch) {
         Holder holder = held.get(branch);
         return new AbortCause(
-                "held-with-failed-work",
+                AbortCode.HELD_WITH_FAILED_WORK,
                 "branch " + branch + (holder == null ? "" : " of " + holder.participant())
                         + " is held open for several calls, and the work of a failed call cannot be removed from it");
     }

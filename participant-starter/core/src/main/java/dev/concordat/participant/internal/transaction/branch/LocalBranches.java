@@ -98,7 +98,7 @@ public final class LocalBranches {
     public void recordVote(BranchId branch, Vote vote, LocalWork work, String cause) {
         synchronized (registry) {
             if (vote == Vote.REFUSED) {
-                lifecycle.close(branch, new Missing(work, "vote-refused", cause, true));
+                lifecycle.close(branch, new Missing(work, AbortCode.VOTE_REFUSED, cause, true));
             } else {
                 lifecycle.close(branch, new Voted(self, vote));
                 missingWork.clearRetriedBy(work);
@@ -163,7 +163,7 @@ public final class LocalBranches {
         synchronized (registry) {
             ReceiptsHeader.findMismatch(
                             branch, held.receipts().totals(List.of(branch)).get(branch), vote, detail)
-                    .ifPresent(mismatch -> causes.add(ReceiptsHeader.MISMATCH_REASON, mismatch));
+                    .ifPresent(mismatch -> causes.add(AbortCode.LOST_CALL, mismatch));
             held.recordVote(branch, hasCalls);
             // A call to this service may have begun the branch, which then has the id of that call.
             if (branches.get(branch) instanceof Lost || lifecycle.isOpenCall(branch)) {
@@ -171,7 +171,7 @@ public final class LocalBranches {
             }
             branches.put(branch, new Voted(self, vote));
             if (vote == Vote.REFUSED) {
-                causes.add("vote-refused", "branch " + branch + " of " + self + " refused: " + detail);
+                causes.add(AbortCode.VOTE_REFUSED, "branch " + branch + " of " + self + " refused: " + detail);
             }
         }
     }
@@ -244,7 +244,7 @@ public final class LocalBranches {
                         branch,
                         work.rollbackTolerated()
                                 ? new LeftOut(self)
-                                : new Missing(work, "rolled-back", work.describe() + " failed", true));
+                                : new Missing(work, AbortCode.ROLLED_BACK, work.describe() + " failed", true));
             }
         }
     }

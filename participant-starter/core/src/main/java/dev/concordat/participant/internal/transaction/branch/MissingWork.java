@@ -66,7 +66,7 @@ final class MissingWork {
     void reportTo(AbortCauses causes) {
         branches.forEach((branch, state) -> {
             if (state instanceof Open) {
-                causes.add("still-open", "branch " + branch + " had not ended when the transaction did");
+                causes.add(AbortCode.STILL_OPEN, "branch " + branch + " had not ended when the transaction did");
             } else if (state instanceof Missing missing) {
                 causes.add(missing.reason(), "branch " + branch + " of " + self + ": " + describe(missing));
             }

@@ -43,7 +43,7 @@ sealed interface RegisteredBranch {
      * @param reason short reason code
      * @param mayBePrepared whether it may have been prepared nevertheless, so that it must receive an abort
      */
-    record Missing(LocalWork work, String reason, String cause, boolean mayBePrepared) implements RegisteredBranch {
+    record Missing(LocalWork work, AbortCode reason, String cause, boolean mayBePrepared) implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
             return mayBePrepared ? Optional.of(self) : Optional.empty();
@@ -51,13 +51,13 @@ sealed interface RegisteredBranch {
 
         /** Creates the state for work that the application rolled back. */
         static Missing rolledBack(LocalWork work) {
-            return new Missing(work, "rolled-back", work.describe() + " was rolled back", false);
+            return new Missing(work, AbortCode.ROLLED_BACK, work.describe() + " was rolled back", false);
         }
 
         /** Returns the text for the abort message; {@code note} is another problem that occurred in the meantime. */
         String describe(@Nullable String note) {
             String message = cause + (note == null ? "" : " (" + note + ")");
-            return "rolled-back".equals(reason)
+            return reason == AbortCode.ROLLED_BACK
                     ? "no exception that causes an abort was propagated, and no later attempt"
                             + " succeeded (in strict mode, only a retry library's counts). Let the exception propagate (a checked one needs"
                             + " rollbackFor), or give up atomicity for it with @ToleratesRollback: "

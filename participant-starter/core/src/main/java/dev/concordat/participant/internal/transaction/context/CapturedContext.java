@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.TaskSites;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
 import dev.concordat.protocol.BranchId;
 import java.util.List;
@@ -270,7 +271,7 @@ public final class CapturedContext {
         }
         scope.branches()
                 .setRollbackOnly(
-                        "failed-work",
+                        AbortCode.FAILED_WORK,
                         "a task on another thread failed, and no caller waits for its result: " + callSite + ": "
                                 + failure
                                 + ". Catch the exception in the task if the transaction may commit without it");

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.context;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,6 @@ import org.slf4j.LoggerFactory;
  * the transaction if the {@link TransactionRules} require that, and is otherwise logged at the commit. Thread-safe.
  */
 public final class MissedWork {
-
-    /** The abort reason of refused work. */
-    public static final String REFUSED = "branch-refused";
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedWork.class);
     private static final WarnOnce WARNED = new WarnOnce();
@@ -39,7 +37,11 @@ public final class MissedWork {
     /** Records that the starter has refused work of this thread, here or in a callee, and that a retry would not help. */
     public void recordRefusal(String message) {
         refusal.compareAndSet(null, message);
-        record(rules.abortsOnRefusal(), new AbortCause(REFUSED, message), SITES.find(), "work was refused");
+        record(
+                rules.abortsOnRefusal(),
+                new AbortCause(AbortCode.BRANCH_REFUSED, message),
+                SITES.find(),
+                "work was refused");
     }
 
     /** Records a refusal in this thread's scope, if there is one, and returns the exception to throw. */
@@ -56,7 +58,7 @@ public final class MissedWork {
 
     void recordFailedTask(String site, String failure) {
         String detail = "a task that had joined the transaction failed: " + site + ": " + failure;
-        record(rules.requiresTaskResults(), new AbortCause("failed-work", detail), site, "a task failed");
+        record(rules.requiresTaskResults(), new AbortCause(AbortCode.FAILED_WORK, detail), site, "a task failed");
     }
 
     void recordAbandonedTask(String site) {
@@ -65,14 +67,14 @@ public final class MissedWork {
                 + " GlobalTransactionContext.outside(...)";
         record(
                 rules.requiresTaskResults(),
-                new AbortCause("unfinished-work", detail),
+                new AbortCause(AbortCode.UNFINISHED_WORK, detail),
                 site,
                 "a writing task was abandoned");
     }
 
     private void record(boolean aborts, AbortCause cause, String site, String problem) {
         if (aborts) {
-            registry.setRollbackOnly(cause.reason(), cause.detail());
+            registry.setRollbackOnly(cause);
         } else {
             problemsBySite.putIfAbsent(site, problem);
         }

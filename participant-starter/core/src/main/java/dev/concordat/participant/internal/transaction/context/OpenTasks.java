@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.support.WarnOnce;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.protocol.BranchId;
 import java.util.LinkedHashSet;
@@ -153,7 +154,7 @@ public final class OpenTasks {
                     .map(CapturedContext::describe)
                     .collect(Collectors.joining(", "));
             registry.setRollbackOnly(
-                    "unfinished-work",
+                    AbortCode.UNFINISHED_WORK,
                     "tasks on other threads were still running when the transaction timed out (" + unfinished.size()
                             + " in total): " + descriptions
                             + ". Wait for them before the method returns, raise the transaction's timeout, or"

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions.LocalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -188,7 +189,7 @@ public final class ScopeCallbacks implements ScopeExtension {
             } catch (RuntimeException | Error e) {
                 scope.branches()
                         .setRollbackOnly(
-                                "requested",
+                                AbortCode.REQUESTED,
                                 "a BEFORE_COMMIT listener failed: "
                                         + e.getClass().getName());
                 throw e;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.protocol.internal.StructuredField;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -25,7 +26,7 @@ public final class Signatures {
     public static final Signatures NONE = new Signatures(List.of(), false, InstantSource.system());
 
     /** The problem type of a refused call, and the reason for which its caller aborts. */
-    public static final String REFUSAL = "invalid-signature";
+    public static final String REFUSAL = AbortCode.INVALID_SIGNATURE.wireName();
 
     /** The parameter in which a forwarded call describes the original request. */
     public static final String ORIGIN = "origin";

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public record WriteGuard<E extends RuntimeException>(
                 throw rejectWrite(scope, "thread '" + thread + "' tried to write", null);
             }
             E refused = strayThread.create(scope.transaction(), thread, SITES.find());
-            scope.branches().setRollbackOnly("stray-thread", String.valueOf(refused.getMessage()));
+            scope.branches().setRollbackOnly(AbortCode.STRAY_THREAD, String.valueOf(refused.getMessage()));
             throw refused;
         });
     }
@@ -52,7 +53,7 @@ public record WriteGuard<E extends RuntimeException>(
             scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.NOT_IN_SNAPSHOT, detail));
             return readOnlyWrite.create(scope.transaction(), detail, cause);
         }
-        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.UNLISTED_HOST, description));
+        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortCode.UNLISTED_HOST, description));
         return readOnlyWrite.create(scope.transaction(), explainRejection(description), cause);
     }
 

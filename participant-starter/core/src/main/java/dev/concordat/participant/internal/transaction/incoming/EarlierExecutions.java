@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
@@ -36,7 +37,7 @@ public final class EarlierExecutions {
         if (writes.get(keyOf(scope)).isPresent()) {
             scope.branches()
                     .setRollbackOnly(
-                            "lost-call",
+                            AbortCode.LOST_CALL,
                             "an earlier request with the id of this call has succeeded, and a commit with this response"
                                     + " would lack its writes. A proxy, request factory or HTTP client below the"
                                     + " starter sent both. Send each request through the client that propagates the"

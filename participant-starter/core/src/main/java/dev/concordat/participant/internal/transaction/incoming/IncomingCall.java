@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
@@ -229,14 +230,14 @@ public final class IncomingCall {
             scope.branches()
                     .setGlobalRollbackOnly(
                             new AbortCause(
-                                    AbortHeader.UNLISTED_HOST,
+                                    AbortCode.UNLISTED_HOST,
                                     "the handler responded from a thread without the transaction context, where writes cannot"
                                             + " be detected. Propagate the context there (@Async and Boot's executors do), or return a Callable"));
             return;
         }
         scope.branches()
                 .setRollbackOnly(
-                        "unseen-work",
+                        AbortCode.UNSEEN_WORK,
                         "the handler responded from another thread, and nothing that was done there joined the"
                                 + " transaction. Propagate the context (@Async and Boot's executors do,"
                                 + " CompletableFuture.supplyAsync without an executor does not), or return a Callable."

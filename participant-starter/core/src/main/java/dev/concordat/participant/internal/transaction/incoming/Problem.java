@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
-import dev.concordat.participant.internal.transaction.context.MissedWork;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.WriteGuard;
 import dev.concordat.protocol.AbortHeader;
@@ -67,7 +67,8 @@ public record Problem(int status, String slug, String title, String detail) {
     }
 
     static Map<String, String> refusalHeader(String cause) {
-        return Map.of(CallParameters.REFUSAL_HEADER, new AbortHeader(MissedWork.REFUSED, cause).format());
+        return Map.of(
+                CallParameters.REFUSAL_HEADER, new AbortHeader(AbortCode.BRANCH_REFUSED.wireName(), cause).format());
     }
 
     public byte[] json() {

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.transaction.initiator;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
-import dev.concordat.participant.internal.transaction.branch.BranchClusterCheck;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
@@ -60,7 +60,7 @@ public final class BackgroundAborts {
                         .ifPresent(cluster -> queueAbort(
                                 cluster,
                                 scope,
-                                BranchClusterCheck.WRONG_CLUSTER + ": the transaction belongs to cluster "
+                                AbortCode.WRONG_CLUSTER.wireName() + ": the transaction belongs to cluster "
                                         + scope.cluster().id(),
                                 branches)));
     }

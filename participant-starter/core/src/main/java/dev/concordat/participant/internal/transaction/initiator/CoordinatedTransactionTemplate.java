@@ -8,6 +8,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.support.WarnOnce;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
@@ -265,7 +266,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             if (rules.aborts(scope, thrown)) {
                 scope.branches()
                         .setRollbackOnly(
-                                "requested",
+                                AbortCode.REQUESTED,
                                 "joined work failed: " + thrown.getClass().getName());
             }
             throw thrown;

@@ -7,6 +7,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -16,7 +17,6 @@ import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.protocol.AbortHeader;
-import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -99,7 +99,7 @@ public final class Initiator {
     void complete(BranchScope scope, @Nullable Duration awaitCompletion) {
         scope.tasks().awaitAll();
         if (scope.timeLeft().isZero()) {
-            scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
+            scope.branches().setRollbackOnly(AbortCode.DEADLINE_PASSED, "it timed out before the commit");
         }
         scope.extensions().forEach(ScopeExtension::afterWork);
         if (scope.branches().rollbackCause().isEmpty()) {
@@ -145,7 +145,7 @@ public final class Initiator {
     void abortAfterFailure(BranchScope scope, Throwable cause) {
         scope.branches()
                 .setRollbackOnly(
-                        AbortReason.REQUESTED.wireName(),
+                        AbortCode.REQUESTED,
                         "the initiator's work failed: " + cause.getClass().getName());
         scope.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
         CompletionIntent intent = scope.branches().sealForCompletion();

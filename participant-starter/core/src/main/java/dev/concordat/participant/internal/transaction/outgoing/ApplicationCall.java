@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,7 @@ public final class ApplicationCall {
             exchange.scope()
                     .branches()
                     .setRollbackOnly(
-                            "lost-call",
+                            AbortCode.LOST_CALL,
                             "the request to " + CallTarget.of(address) + " was repeated after it had succeeded, so its"
                                     + " work would commit twice. Let interceptors retry only errors");
         } else if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write))) {

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
@@ -13,7 +14,6 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
-import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -134,7 +134,7 @@ public final class CallOpener {
         if (isStrict() && opened.isPresent() && !SAFE_METHODS.contains(method) && isUnlisted(address)) {
             throw reject(
                     opened.get().scope(),
-                    AbortHeader.UNLISTED_HOST,
+                    AbortCode.UNLISTED_HOST,
                     CallTarget.of(address) + " is not called, because the request may write and concordat.strict is"
                             + " set. Add its host to concordat.propagation.hosts, or give up atomicity for it with"
                             + " concordat.propagation.excluded-hosts");
@@ -160,7 +160,7 @@ public final class CallOpener {
                             CallTarget.of(address)),
                     () -> reject(
                             scope,
-                            "lost-call",
+                            AbortCode.LOST_CALL,
                             "the request to " + CallTarget.of(address) + " has the branch of an earlier request, whose"
                                     + " writes would be rolled back. " + remedy));
         }
@@ -182,7 +182,11 @@ public final class CallOpener {
     }
 
     /** Marks the whole transaction rollback-only, and returns the exception to throw. */
-    public static BranchRefusedException reject(BranchScope scope, String reason, String detail) {
+    public static BranchRefusedException reject(BranchScope scope, AbortCode reason, String detail) {
+        return reject(scope, reason.wireName(), detail);
+    }
+
+    static BranchRefusedException reject(BranchScope scope, String reason, String detail) {
         scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
         return new BranchRefusedException(scope.transaction(), detail);
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallOrigin {
 
     private static final AbortCause STRAY = new AbortCause(
-            "stray-thread",
+            AbortCode.STRAY_THREAD,
             "it was made on a thread without the transaction context, so it is read-only. Use"
                     + " GlobalTransactionContext.wrap(...) or an executor bean");
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OpenScopes;
 import dev.concordat.participant.internal.transaction.context.Signatures;
@@ -49,7 +50,7 @@ record ContextlessRead(BranchScope scope, CallTarget target, Signatures signatur
         }
         return CallOpener.reject(
                 scope,
-                "stray-thread",
+                AbortCode.STRAY_THREAD,
                 "the call to " + target + " was made by a task without a transaction context, so it is read-only. Use"
                         + " GlobalTransactionContext.wrap(...) or an executor bean, or opt out with"
                         + " GlobalTransactionContext.outside(...). The server reported: " + abort.cause());

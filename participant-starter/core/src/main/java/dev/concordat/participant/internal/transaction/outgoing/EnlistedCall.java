@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
@@ -157,7 +158,7 @@ public final class EnlistedCall implements OutgoingCall {
         } catch (IllegalArgumentException e) {
             scope.branches()
                     .setRollbackOnly(
-                            "malformed-answer",
+                            AbortCode.MALFORMED_ANSWER,
                             CallTarget.of(address) + " responded with a " + BranchesHeader.NAME + " or "
                                     + ReceiptsHeader.NAME + " header that is not usable: " + e.getMessage());
             markLost(String.valueOf(e.getMessage()));
@@ -190,7 +191,7 @@ public final class EnlistedCall implements OutgoingCall {
     private void onMissingHeader(int status) {
         String detail = CallTarget.of(address) + " returned " + status + " without the header " + BranchesHeader.NAME;
         if (status >= FIRST_SUCCESS && status < FIRST_REDIRECT) {
-            scope.branches().setRollbackOnly("no-participant", explainNoParticipant(detail));
+            scope.branches().setRollbackOnly(AbortCode.NO_PARTICIPANT, explainNoParticipant(detail));
         } else if (status == BAD_GATEWAY) {
             detail +=
                     ". If the proxy logs 'upstream sent too big header', the branch list exceeded its limit on the size"

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.context.Signatures;
@@ -66,7 +67,7 @@ public record LenientCall(
         abandon();
         return CallOpener.reject(
                 scope(),
-                "no-participant",
+                AbortCode.NO_PARTICIPANT,
                 "a participant behind " + CallTarget.of(address) + " has written, but a proxy or facade removed its"
                         + " votes. Forward the response's Concordat headers or trailers there, or add the starter");
     }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
@@ -79,7 +79,7 @@ public sealed interface OutgoingCall extends CallAttempt
         BranchRefusedException aborted = abort == null ? null : onAbort(abort);
         recordVotes(status, headers.apply(BranchesHeader.NAME), headers.apply(ReceiptsHeader.NAME));
         // A call that aborted the transaction by failing keeps its own error.
-        if (aborted != null && abort != null && !abort.reason().equals(AbortCause.FAILED_CALL)) {
+        if (aborted != null && abort != null && !abort.reason().equals(AbortCode.FAILED_CALL.wireName())) {
             throw aborted;
         }
     }

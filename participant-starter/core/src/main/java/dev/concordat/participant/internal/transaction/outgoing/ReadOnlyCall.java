@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -34,7 +35,7 @@ public record ReadOnlyCall(BranchScope scope, CallTarget target, boolean listed)
                 + " concordat.propagation.excluded-hosts, so calls to it are read-only. Add it to"
                 + " concordat.propagation.hosts. Excluding it gives up atomicity: its writes stay when the transaction"
                 + " aborts. The call to " + target + " was rejected: " + abort.cause();
-        return CallOpener.reject(scope, AbortHeader.UNLISTED_HOST, detail);
+        return CallOpener.reject(scope, AbortCode.UNLISTED_HOST, detail);
     }
 
     @Override

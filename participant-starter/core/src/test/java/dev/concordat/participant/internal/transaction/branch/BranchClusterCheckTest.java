@@ -44,7 +44,7 @@ class BranchClusterCheckTest {
             })
     void branchOfAnotherClusterIsFatalAndReachesTheCallerUnchanged(String votes) {
         assertThat(relay(ofB, votes)).endsWith(votes);
-        assertThat(registry.globalAbortCause().map(AbortCause::reason)).contains(BranchClusterCheck.WRONG_CLUSTER);
+        assertThat(registry.globalAbortCause().map(AbortCause::reason)).contains(AbortCode.WRONG_CLUSTER.wireName());
     }
 
     @Test

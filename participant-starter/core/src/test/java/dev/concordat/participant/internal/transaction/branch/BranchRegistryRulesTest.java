@@ -123,7 +123,7 @@ class BranchRegistryRulesTest {
     class Aborts {
 
         private CompletionIntent.Abort abort(BranchRegistry of) {
-            of.setRollbackOnly("why", "because");
+            of.setRollbackOnly(new AbortCause("why", "because"));
             return (CompletionIntent.Abort) of.sealForCompletion();
         }
 
@@ -180,8 +180,8 @@ class BranchRegistryRulesTest {
 
         @Test
         void keepsTheFirstReason() {
-            registry.setRollbackOnly("first", "a");
-            registry.setRollbackOnly("second", "b");
+            registry.setRollbackOnly(new AbortCause("first", "a"));
+            registry.setRollbackOnly(new AbortCause("second", "b"));
 
             assertThat(registry.rollbackCause()).contains(new AbortCause("first", "a"));
         }

@@ -178,7 +178,7 @@ class BranchRegistryTest {
                             registry.calls().open(),
                             header(
                                     "\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
-            registry.setRollbackOnly("requested", "no");
+            registry.setRollbackOnly(AbortCode.REQUESTED, "no");
 
             assertThat(registry.sealForCompletion())
                     .isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> assertThat(abort.branches())

@@ -116,7 +116,7 @@ class HeldBranchesTest {
     @Test
     void abortIsSentForAHeldBranch() {
         registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
-        registry.setRollbackOnly("why", "because");
+        registry.setRollbackOnly(new AbortCause("why", "because"));
 
         assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Abort(
@@ -126,7 +126,7 @@ class HeldBranchesTest {
     @Test
     void abortIsSentForALeftOutHeldBranch() {
         registry.calls().recordErrorResponse(registry.calls().open(), held("1", "i-1"));
-        registry.setRollbackOnly("why", "because");
+        registry.setRollbackOnly(new AbortCause("why", "because"));
 
         assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Abort(

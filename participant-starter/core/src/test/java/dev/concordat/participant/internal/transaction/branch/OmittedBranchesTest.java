@@ -46,7 +46,7 @@ class OmittedBranchesTest {
         nestedCallFailsAndLeavesABranch();
         initiator.calls().recordResponse(call, sent(callee.sealAndReport()));
 
-        initiator.setRollbackOnly("requested", "failed");
+        initiator.setRollbackOnly(AbortCode.REQUESTED, "failed");
 
         assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.Abort.class);
     }

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -143,7 +144,7 @@ class IncomingCallTest {
     @Test
     void heldWorkIsFullyUndoneIfTheTransactionIsRollbackOnly() {
         prepare();
-        registry.setRollbackOnly("requested", "no room");
+        registry.setRollbackOnly(AbortCode.REQUESTED, "no room");
 
         assertThat(votes(response.finish(false, 200, null))).containsExactly("1 REFUSED");
         assertThat(ends).containsExactly(HeldEnlistment.Outcome.ABORTED);

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
@@ -133,7 +134,7 @@ class CompletionTest {
     void locallyHeldBranchRollsBackWithoutAVoteIfRollbackOnly() {
         BranchScope scope = Initiators.begin(initiator, OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
-        scope.branches().setRollbackOnly("requested", "no room");
+        scope.branches().setRollbackOnly(AbortCode.REQUESTED, "no room");
 
         assertThatThrownBy(() -> initiator.complete(scope, null)).isInstanceOf(GlobalTransactionAbortedException.class);
 

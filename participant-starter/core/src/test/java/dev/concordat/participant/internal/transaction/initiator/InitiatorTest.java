@@ -8,6 +8,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
@@ -278,7 +279,7 @@ class InitiatorTest {
     @Test
     void abortReasonStaysWithinTheProtocolLimits() {
         BranchScope scope = prepared(Initiators.begin(initiator, OPTIONS));
-        scope.branches().setRollbackOnly("why", "\u00e4\n" + "x".repeat(1_000));
+        scope.branches().setRollbackOnly(new AbortCause("why", "\u00e4\n" + "x".repeat(1_000)));
 
         assertThatThrownBy(() -> initiator.complete(scope, null)).isInstanceOf(GlobalTransactionAbortedException.class);
 
