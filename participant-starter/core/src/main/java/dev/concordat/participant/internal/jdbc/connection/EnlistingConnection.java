@@ -274,7 +274,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         if (snapshot != null) {
             return snapshot.wrap(type, this, factory.create(snapshot.session().connection()), sql);
         }
-        try (StatementRouter.Turn turn = router.beginCreation(sql)) {
+        try (StatementRouter.Access access = router.beginCreation(sql)) {
             if (type == CallableStatement.class) {
                 // A driver may query the catalog for the parameters of a procedure.
                 router.beforeImplicitBegin();

@@ -77,7 +77,7 @@ final class InterceptingStatement implements InvocationHandler {
                     "executeLargeBatch" -> execute(method, arguments, false);
             case "addBatch" -> {
                 if (firstArgument(arguments) instanceof String added) {
-                    try (StatementRouter.Turn turn = interceptor.beginExecution(added, false)) {
+                    try (StatementRouter.Access access = interceptor.beginExecution(added, false)) {
                         moveToCurrentConnection();
                     }
                 }
@@ -113,7 +113,7 @@ final class InterceptingStatement implements InvocationHandler {
             // An execution closes the earlier results, so they need their connection no longer.
             interceptor.onClose(delegate);
         }
-        try (StatementRouter.Turn turn = interceptor.beginExecution(text, writes)) {
+        try (StatementRouter.Access access = interceptor.beginExecution(text, writes)) {
             moveToCurrentConnection();
             interceptor.requireCurrentConnection(createdOn);
             DriverView.State previousState = interceptor.beforeStatement(delegate);

@@ -37,7 +37,7 @@ final class StatementInterceptor {
     }
 
     /** See {@link StatementRouter#beginExecution}. */
-    StatementRouter.Turn beginExecution(@Nullable String sql, boolean writes) throws SQLException {
+    StatementRouter.Access beginExecution(@Nullable String sql, boolean writes) throws SQLException {
         lastSql = sql;
         return router.beginExecution(sql, writes);
     }

@@ -19,7 +19,7 @@ final class StatementRouter {
     /** Represents a query that the driver sends implicitly. */
     private static final String ANY_QUERY = "select 1";
 
-    private static final Turn NO_TURN = () -> {};
+    private static final Access NO_ACCESS = () -> {};
 
     private final BranchEnlistment enlistment;
     private final ConnectionTransaction transaction;
@@ -30,7 +30,7 @@ final class StatementRouter {
 
     /** The time during which a statement outside a local transaction has the connection of the held one. */
     @FunctionalInterface
-    interface Turn extends AutoCloseable {
+    interface Access extends AutoCloseable {
         @Override
         void close() throws SQLException;
     }
@@ -51,7 +51,7 @@ final class StatementRouter {
     }
 
     /** Switches to where a statement is likely to be executed; {@code sql} is its text, if known. */
-    Turn beginCreation(@Nullable String sql) throws SQLException {
+    Access beginCreation(@Nullable String sql) throws SQLException {
         return route(Operation.CREATE, facts(sql, false), null);
     }
 
@@ -61,7 +61,7 @@ final class StatementRouter {
      * @param sql null if the text is unknown
      * @param writes whether it is known to be no plain query
      */
-    Turn beginExecution(@Nullable String sql, boolean writes) throws SQLException {
+    Access beginExecution(@Nullable String sql, boolean writes) throws SQLException {
         return route(Operation.EXECUTE, facts(sql, writes || sql == null), sql);
     }
 
@@ -127,7 +127,7 @@ final class StatementRouter {
     }
 
     /** {@code sql} is the text that is sent next, if there is one and it is known. */
-    private Turn route(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
+    private Access route(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
         target.onUse();
         transaction.snapshot().leaveEarlierRead();
         return switch (StatementPlan.decide(operation, facts)) {
@@ -150,7 +150,7 @@ final class StatementRouter {
             case HELD_STATEMENT -> join(operation, facts, sql);
             case SNAPSHOT -> {
                 transaction.snapshot().beforeOperation(facts.scope(), sql);
-                yield NO_TURN;
+                yield NO_ACCESS;
             }
             case LEAVE_BRANCH -> {
                 if (facts.location() instanceof Location.Found found) {
@@ -172,7 +172,7 @@ final class StatementRouter {
     }
 
     /** First records SQL that may change the application's own session, which another one then cannot replace. */
-    private Turn setUp(StatementFacts facts, @Nullable String sql, Sql.Action action) throws SQLException {
+    private Access setUp(StatementFacts facts, @Nullable String sql, Sql.Action action) throws SQLException {
         if (sql != null && !facts.test(Fact.IN_HELD_WORK)) {
             target.recordStatement(sql);
             if (transaction.branch() == null
@@ -182,7 +182,7 @@ final class StatementRouter {
             }
         }
         action.run();
-        return NO_TURN;
+        return NO_ACCESS;
     }
 
     private void continueBranch(LocalBranch branch, @Nullable String sql) throws SQLException {
@@ -190,16 +190,16 @@ final class StatementRouter {
         branch.inspectSql(sql);
     }
 
-    private Turn join(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
+    private Access join(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
         HeldWork work = transaction.beginStatement(facts.scope(), facts::location);
-        Turn turn = () -> transaction.endStatement(work);
+        Access access = () -> transaction.endStatement(work);
         try {
             if (operation == Operation.EXECUTE) {
                 continueBranch(work, sql);
             }
-            return turn;
+            return access;
         } catch (SQLException | RuntimeException | Error e) {
-            try (turn) {
+            try (access) {
                 throw e;
             }
         }

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Lets the calls and units of work of a held transaction take turns, by the rules of {@link Conversation}. Thread-safe. */
+/** Gives one call or unit of work at a time access to a held transaction, by the rules of {@link Conversation}. Thread-safe. */
 final class ConversationLock {
 
     private final BranchTransaction transaction;
@@ -73,7 +73,7 @@ final class ConversationLock {
                         + reason);
     }
 
-    /** Waits for the turn of the work. {@code factory} makes the enlistment of a call that has none yet. */
+    /** Waits until the work has access. {@code factory} makes the enlistment of a call that has none yet. */
     CallEnlistment acquire(HeldWork work, Function<Call, CallEnlistment> factory) {
         BranchScope scope = work.scope();
         Call call = callOf(scope);
@@ -124,11 +124,11 @@ final class ConversationLock {
         }
     }
 
-    void awaitTurn(HeldWork work) {
+    void awaitAccess(HeldWork work) {
         lock.lock();
         try {
             checkOpen();
-            while (!hasTurn(work)) {
+            while (!hasAccess(work)) {
                 HeldWork last = activeWork.peekLast();
                 if (last != null && !last.equals(work) && last.isOnCurrentThread()) {
                     throw refusal("two local transactions of one thread are interleaved in it, and the"
@@ -142,7 +142,7 @@ final class ConversationLock {
         }
     }
 
-    boolean hasTurn(HeldWork work) {
+    boolean hasAccess(HeldWork work) {
         return locked(() -> work.equals(activeWork.peekLast()) && conversation.isInnermost(callOf(work.scope())));
     }
 
@@ -155,7 +155,7 @@ final class ConversationLock {
         return locked(() -> nestedCommitCount);
     }
 
-    /** Ends the work's turn. Nested work that is kept is counted before the enclosing work can roll back. */
+    /** Ends the work's access. Nested work that is kept is counted before the enclosing work can roll back. */
     void release(HeldWork work, boolean kept) {
         update(() -> {
             activeWork.remove(work);

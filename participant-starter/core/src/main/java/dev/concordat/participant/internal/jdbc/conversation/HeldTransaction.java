@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database transaction that stays open, with its connection, between the calls of a global transaction. Calls take
- * turns by {@link ConversationLock}. Each unit of work except the first begins with a savepoint. Thread-safe.
+ * A database transaction that stays open, with its connection, between the calls of a global transaction. A {@link ConversationLock}
+ * admits one call at a time. Each unit of work except the first begins with a savepoint. Thread-safe.
  */
 final class HeldTransaction {
 
@@ -82,7 +82,7 @@ final class HeldTransaction {
     }
 
     /** Rejects a call that an earlier turn of a saga has lost. The turn that began this branch does not know of it. */
-    void checkTurn(BranchScope scope) {
+    void checkSagaTurn(BranchScope scope) {
         BranchId call = scope.branches().ownBranch().orElse(key().branch());
         if (SagaContext.of(scope).isPresent() && StepIds.turnOf(call) < StepIds.turnOf(key().branch())) {
             throw conversationLock.refusal("call " + call + " belongs to an earlier turn of the saga");
@@ -121,7 +121,7 @@ final class HeldTransaction {
         }
     }
 
-    /** Waits for the work's turn and begins it. The turn lasts until {@link #commitWork} or {@link #rollBackWork}. */
+    /** Waits for access and begins the work. The access lasts until {@link #commitWork} or {@link #rollBackWork}. */
     void begin(HeldWork work) throws SQLException {
         CallEnlistment enlistment = conversationLock.acquire(
                 work,
@@ -149,7 +149,7 @@ final class HeldTransaction {
      */
     void lockConnection(HeldWork work) {
         while (true) {
-            conversationLock.awaitTurn(work);
+            conversationLock.awaitAccess(work);
             heldConnection.lock();
             if (conversationLock.hasEnded()) {
                 heldConnection.unlock();
@@ -157,7 +157,7 @@ final class HeldTransaction {
             }
             // A nested call that entered before the connection was free sets its savepoint next, and this statement
             // would come after that savepoint.
-            if (conversationLock.hasTurn(work)) {
+            if (conversationLock.hasAccess(work)) {
                 return;
             }
             heldConnection.unlock();

@@ -168,7 +168,7 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /**
-     * Begins the work of a local transaction in this scope, and returns when it is that work's turn.
+     * Begins the work of a local transaction in this scope, and returns when that work has access.
      *
      * @param factory creates a new branch on the application's connection
      */
@@ -195,7 +195,7 @@ public final class HeldTransactions implements AutoCloseable {
             if (isNew) {
                 return beginFirst(scope, held, applicationConnection, kind);
             }
-            held.checkTurn(scope);
+            held.checkSagaTurn(scope);
             held.session().checkIsolation(scope, applicationConnection.requestedIsolation(), profile);
             applicationConnection.returnToPool();
             HeldWork work = new HeldWork(scope, BranchTransaction.assignId(scope.branches(), tag), held, kind);

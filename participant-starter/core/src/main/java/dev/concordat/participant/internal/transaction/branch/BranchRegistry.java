@@ -31,7 +31,7 @@ public final class BranchRegistry {
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
     private final HeldBranches held = new HeldBranches();
     private final AbortCauses causes = new AbortCauses();
-    private final MissingWork missingWork;
+    private final RolledBackWork rolledBackWork;
     private final BranchLifecycle lifecycle;
     private final LocalBranches localBranches;
     private final CallBranches calls;
@@ -46,9 +46,9 @@ public final class BranchRegistry {
         this.ownBranch = ownBranch;
         this.ids = new BranchIdGenerator(prefix);
         this.self = self;
-        this.missingWork = new MissingWork(self, branches);
+        this.rolledBackWork = new RolledBackWork(self, branches);
         this.lifecycle = new BranchLifecycle(ownBranch, ids, branches, causes, this::list);
-        this.localBranches = new LocalBranches(this, self, branches, lifecycle, held, missingWork, causes);
+        this.localBranches = new LocalBranches(this, self, branches, lifecycle, held, rolledBackWork, causes);
         this.calls = new CallBranches(this, lifecycle, branches, held, causes, toleratesLostCalls);
     }
 
@@ -141,7 +141,7 @@ public final class BranchRegistry {
         if (!local
                 || isSealed()
                 || causes.first().isPresent()
-                || !missingWork.isEmpty()
+                || !rolledBackWork.isEmpty()
                 || !list().hasWorkOnlyIn(branch)) {
             return false;
         }
@@ -221,7 +221,7 @@ public final class BranchRegistry {
         if (list().exceedsBranchLimit()) {
             causes.add(ExceededLimit.branches());
         }
-        missingWork.reportTo(causes);
+        rolledBackWork.reportTo(causes);
         branches.forEach((branch, state) -> {
             if (state instanceof Lost || lifecycle.isOpenCall(branch)) {
                 held.recordLostCall();
@@ -236,7 +236,7 @@ public final class BranchRegistry {
         seal();
         String refusal = causes.first()
                 .map(cause -> ownBranch != null && branches.get(ownBranch) instanceof Missing missing
-                        ? missingWork.describe(missing)
+                        ? rolledBackWork.describe(missing)
                         : cause.detail())
                 .orElse(null);
         return new BranchReport(ownBranch, list(), locked).ofSuccess(refusal, hasLeftOutBranches());

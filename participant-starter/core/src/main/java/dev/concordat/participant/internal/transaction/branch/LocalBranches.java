@@ -25,7 +25,7 @@ public final class LocalBranches {
     private final Map<BranchId, RegisteredBranch> branches;
     private final BranchLifecycle lifecycle;
     private final HeldBranches held;
-    private final MissingWork missingWork;
+    private final RolledBackWork rolledBackWork;
     private final AbortCauses causes;
     private final Set<BranchId> joined = new LinkedHashSet<>();
     private int workCount;
@@ -38,14 +38,14 @@ public final class LocalBranches {
             Map<BranchId, RegisteredBranch> branches,
             BranchLifecycle lifecycle,
             HeldBranches held,
-            MissingWork missingWork,
+            RolledBackWork rolledBackWork,
             AbortCauses causes) {
         this.registry = registry;
         this.self = self;
         this.branches = branches;
         this.lifecycle = lifecycle;
         this.held = held;
-        this.missingWork = missingWork;
+        this.rolledBackWork = rolledBackWork;
         this.causes = causes;
     }
 
@@ -101,7 +101,7 @@ public final class LocalBranches {
                 lifecycle.close(branch, new Missing(work, AbortCode.VOTE_REFUSED, cause, true));
             } else {
                 lifecycle.close(branch, new Voted(self, vote));
-                missingWork.clearRetriedBy(work);
+                rolledBackWork.clearRetriedBy(work);
             }
             if (vote == Vote.PREPARED) {
                 workCount++;
@@ -133,7 +133,7 @@ public final class LocalBranches {
             } else {
                 lifecycle.merge(branch);
             }
-            missingWork.clearRetriedBy(work);
+            rolledBackWork.clearRetriedBy(work);
             held.recordJoin(heldBranch, self, instance).ifPresent(causes::add);
             workCount++;
         }
@@ -231,7 +231,7 @@ public final class LocalBranches {
     public void recordRollback(LocalWork work) {
         synchronized (registry) {
             if (!lifecycle.isSealed()) {
-                missingWork.add(work);
+                rolledBackWork.add(work);
             }
         }
     }
@@ -253,7 +253,7 @@ public final class LocalBranches {
     public void recordCommit(LocalWork work) {
         synchronized (registry) {
             if (!lifecycle.isSealed()) {
-                missingWork.clearRetriedBy(work);
+                rolledBackWork.clearRetriedBy(work);
             }
         }
     }
@@ -261,21 +261,21 @@ public final class LocalBranches {
     /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
     public void recordProblem(String problem) {
         synchronized (registry) {
-            missingWork.recordProblem(problem);
+            rolledBackWork.recordProblem(problem);
         }
     }
 
     /** Whether there is rolled-back work that a later retry may still replace. */
     public boolean hasMissingWork() {
         synchronized (registry) {
-            return !missingWork.isEmpty();
+            return !rolledBackWork.isEmpty();
         }
     }
 
     /** Whether successful work must be identified, because it may be the retry of a rolled-back or refused attempt. */
     public boolean awaitsRetry() {
         synchronized (registry) {
-            return missingWork.awaitsRetry();
+            return rolledBackWork.awaitsRetry();
         }
     }
 

@@ -79,7 +79,7 @@ class HeldTransactionTest {
         ExecutorService others = Executors.newCachedThreadPool();
         try {
             CompletableFuture<Void> call = new CompletableFuture<>();
-            // The call begins while the outer work has its turn and is waiting for the connection.
+            // The call begins while the outer work has access and is waiting for the connection.
             doAnswer(taking -> {
                         if (Thread.currentThread().equals(caller) && innerStarted.getCount() > 0) {
                             others.execute(() -> {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the local work that was rolled back and that a commit would lack, until a retry replaces it. Not thread-safe. */
-final class MissingWork {
+final class RolledBackWork {
 
     private final ParticipantName self;
     private final Map<BranchId, RegisteredBranch> branches;
@@ -23,7 +23,7 @@ final class MissingWork {
     private @Nullable String lastProblem;
 
     /** {@code branches} is the registry's map, in which a retry changes the state of the failed attempt. */
-    MissingWork(ParticipantName self, Map<BranchId, RegisteredBranch> branches) {
+    RolledBackWork(ParticipantName self, Map<BranchId, RegisteredBranch> branches) {
         this.self = self;
         this.branches = branches;
     }
