@@ -4,10 +4,8 @@ import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
-import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,27 +23,24 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 
 /**
- * Registers the application's DataSources as they are created. For each database behind them, it sets up phase-two
- * connections and a {@link DatabaseChecker}, and adds the database to the participating ones. Thread-safe.
+ * Registers the application's DataSources as they are created. It adds the databases behind them to the participating
+ * ones, and removes those that are no longer used. Thread-safe.
  */
 public final class DataSourceRegistry implements DisposableBean {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataSourceRegistry.class);
 
     private final Databases databases;
-    private final ResourceFactory resourceFactory;
-    private final Settings settings;
+    private final DatabaseEntryFactory factory;
     private final Map<String, DataSourceRole> roles = new LinkedHashMap<>();
     private final CoordinatorContact contact;
     private final BranchAdmission admission;
-    private final PromotionMonitor promotions;
+    private final DatabaseMonitor monitor;
     private final DatabaseEntries entries;
     private final OptionalSources optional;
     private final DatabaseEntryStartup startup;
     private final Set<DatabaseEntry> verifiedEarly = new LinkedHashSet<>();
-    private boolean refusesSharedPools;
     private volatile boolean verified;
-    private volatile BooleanSupplier prepareOptional = () -> false;
 
     /**
      * Settings for the registered databases.
@@ -80,14 +75,13 @@ public final class DataSourceRegistry implements DisposableBean {
             Consumer<ParticipatingDatabase> complete,
             Settings settings) {
         this.databases = databases;
-        this.resourceFactory = resourceFactory;
+        this.factory = new DatabaseEntryFactory(databases.dialects(), resourceFactory, settings);
         this.entries = new DatabaseEntries(databases);
         this.optional = new OptionalSources(entries);
         this.startup = new DatabaseEntryStartup(entries, optional, start, complete);
-        this.settings = settings;
         this.contact = new CoordinatorContact(settings.maxSilence());
         this.admission = new BranchAdmission(contact, settings.slots(), this::entries);
-        this.promotions = new PromotionMonitor(databases, System::nanoTime);
+        this.monitor = new DatabaseMonitor(databases, entries, admission);
         databases.setLoginRefresher(this::refreshLogins);
     }
 
@@ -130,23 +124,12 @@ public final class DataSourceRegistry implements DisposableBean {
 
     /** Sets the condition under which a server may have prepared transactions disabled. Branches that write are then refused. */
     public void setPrepareOptional(BooleanSupplier condition) {
-        prepareOptional = condition;
+        factory.setPrepareOptional(condition);
     }
 
     /** Rejects every DataSource, present or later, from whose pool snapshots would have to borrow. */
     public synchronized void refuseSharedPools() {
-        refusesSharedPools = true;
-        entries.all().forEach(entry -> checkSharing(entry.source(), entry.connections()));
-    }
-
-    private void checkSharing(String source, PhaseTwoPool connections) {
-        if (refusesSharedPools && connections.isShared()) {
-            throw new InvalidSettingException(
-                    "The DataSource '" + source
-                            + "' is not a supported pool, so open consistent reads could take all its"
-                            + " connections. With concordat.strict=true, snapshots are refused on it.",
-                    PhaseTwoPool.REMEDY + " Or set concordat.participant.snapshots=false.");
-        }
+        factory.refuseSharedPools(entries.all());
     }
 
     /** Records a DataSource that will be created at an unknown later time. */
@@ -160,32 +143,19 @@ public final class DataSourceRegistry implements DisposableBean {
      * @param bean what the application uses; null for a routing target, whose pool the trial must not start
      */
     private boolean addDatabase(String source, DataSource leaf, @Nullable DataSource bean) {
-        PhaseTwoPool connections = new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
-        checkSharing(source, connections);
-        ParticipatingDatabase database = new ParticipatingDatabase(
-                source,
-                connections.dataSource(),
-                connections::reconnect,
-                databases.dialects(),
-                phaseTwo -> resourceFactory.resource(phaseTwo, connections.applicationPoolSize()),
-                scope -> {
-                    if (!verified) {
-                        verifyEarly(source);
-                    }
-                    String unfit = startup.refusal(source);
-                    return unfit == null ? contact.refusal(scope) : unfit;
-                });
-        DatabaseEntry entry = new DatabaseEntry(
-                connections,
-                database,
-                new DatabaseChecker(
-                        connections.dataSource(), database.resource().owner(), () -> !prepareOptional.getAsBoolean()));
+        DatabaseEntry entry = factory.create(source, leaf, scope -> {
+            if (!verified) {
+                verifyEarly(source);
+            }
+            String unfit = startup.refusal(source);
+            return unfit == null ? contact.refusal(scope) : unfit;
+        });
         entries.add(entry);
-        startup.scheduleTrial(entry, bean == null ? connections::openUnpooled : bean::getConnection);
+        startup.scheduleTrial(entry, bean == null ? entry.connections()::openUnpooled : bean::getConnection);
 
         startup.initialize(entry);
         if (verified) {
-            warnIfStandby(entry);
+            monitor.warnIfStandby(entry);
             startup.verify(entry);
             startup.confirmReaders();
         }
@@ -205,7 +175,7 @@ public final class DataSourceRegistry implements DisposableBean {
             startup.verify(entry);
         }
         startup.confirmReaders();
-        entries.all().forEach(this::warnIfStandby);
+        entries.all().forEach(monitor::warnIfStandby);
         LOG.info("DataSources in global transactions, dataSources={}, databases={}", description(), databases.all());
     }
 
@@ -216,12 +186,6 @@ public final class DataSourceRegistry implements DisposableBean {
                 startup.verify(entry);
                 verifiedEarly.add(entry);
             }
-        }
-    }
-
-    private void warnIfStandby(DatabaseEntry entry) {
-        if (entry.database().isStandby()) {
-            promotions.warnAbout(entry.database());
         }
     }
 
@@ -253,22 +217,12 @@ public final class DataSourceRegistry implements DisposableBean {
 
     /** Returns the members whose database participates; see {@link Databases#all} for standbys. */
     public List<DatabaseEntry> entries() {
-        return entries.all().stream()
-                .filter(entry -> databases.participates(entry.database()))
-                .toList();
+        return entries.participating();
     }
 
     /** Returns {@link #entries}, and the members for databases that this service may only read. */
     List<DatabaseEntry> readableEntries() {
-        List<DatabaseEntry> readable = new ArrayList<>(entries());
-        for (DatabaseEntry reader : entries.readers()) {
-            reader.database()
-                    .metadata()
-                    .filter(metadata -> entries().stream()
-                            .noneMatch(writer -> writer.database().sharesOriginWith(metadata.database())))
-                    .ifPresent(metadata -> readable.add(reader));
-        }
-        return readable;
+        return entries.readable();
     }
 
     Databases databases() {
@@ -285,40 +239,17 @@ public final class DataSourceRegistry implements DisposableBean {
         return contact;
     }
 
-    /**
-     * Runs the periodic check of each database that is due for one. An unreachable database does not prevent the others
-     * from being checked. A branch that is no longer prepared has finished, so callbacks that wait for its outcome on
-     * this instance are run.
-     */
+    /** Follows changes to the DataSources and their databases, and runs the checks that are due. */
     public void checkDatabases() {
-        RuntimeException problem = null;
         retireClosedStandbys();
-        promotions.poll(entries.all().stream()
-                .map(DatabaseEntry::database)
-                .filter(ParticipatingDatabase::isStandby)
-                .toList());
+        monitor.pollStandbys();
         synchronized (this) {
             optional.retireClosed(duplicate ->
                     addDatabase(duplicate.source(), duplicate.connections().applicationDataSource(), null));
             startup.initializePending();
         }
         retireFormerLogins();
-        for (DatabaseEntry entry : entries()) {
-            try {
-                if (entry.database().isScanDue()) {
-                    admission.check(entry);
-                    if (databases.hasClone(entry.database())) {
-                        entry.database().refresh();
-                    }
-                }
-                entry.database().fireCompletedCallbacks();
-            } catch (RuntimeException e) {
-                problem = e;
-            }
-        }
-        if (problem != null) {
-            throw problem;
-        }
+        monitor.checkParticipating();
     }
 
     private synchronized void retireClosedStandbys() {

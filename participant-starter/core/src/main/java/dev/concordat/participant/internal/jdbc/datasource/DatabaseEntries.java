@@ -38,6 +38,25 @@ final class DatabaseEntries {
         return List.copyOf(readers);
     }
 
+    List<DatabaseEntry> participating() {
+        return entries.stream()
+                .filter(entry -> databases.participates(entry.database()))
+                .toList();
+    }
+
+    List<DatabaseEntry> readable() {
+        List<DatabaseEntry> writers = participating();
+        List<DatabaseEntry> readable = new ArrayList<>(writers);
+        for (DatabaseEntry reader : readers) {
+            reader.database()
+                    .metadata()
+                    .filter(metadata -> writers.stream()
+                            .noneMatch(writer -> writer.database().sharesOriginWith(metadata.database())))
+                    .ifPresent(metadata -> readable.add(reader));
+        }
+        return readable;
+    }
+
     void markReadOnly(DatabaseEntry entry) {
         readers.add(entry);
         entries.remove(entry);
