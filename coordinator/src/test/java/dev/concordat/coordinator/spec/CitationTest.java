@@ -10,12 +10,15 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,9 +83,8 @@ class CitationTest {
             "UndeclaredThrowableException",
             "UserTransaction");
 
-    /** Matches documents that were never part of the repository, cited with a section number or as a file. */
-    private static final Pattern OUTSIDE = Pattern.compile(
-            "\\b(DESIGN|CONTRACT|RELIABILITY|STYLE|SPRING|RAFT)(\\.md| [0-9A-Z][0-9.]*\\b)" + "|reliability plan");
+    /** Matches a document with a name in capitals, such as README.md. */
+    private static final Pattern DOCUMENT = Pattern.compile("\\b[A-Z]+\\.md\\b");
 
     @Test
     void everyNameThatIsCitedIsDefined() throws IOException {
@@ -103,11 +105,10 @@ class CitationTest {
     void noCitationLeadsOutOfTheRepository() throws IOException {
         List<String> leading = new ArrayList<>();
         for (Path file : texts()) {
-            if (!file.endsWith("CitationTest.java")) {
-                OUTSIDE.matcher(citing(file))
-                        .results()
-                        .forEach(found -> leading.add(ROOT.relativize(file) + ": " + found.group()));
-            }
+            DOCUMENT.matcher(citing(file))
+                    .results()
+                    .filter(found -> !Files.exists(ROOT.resolve(found.group())))
+                    .forEach(found -> leading.add(ROOT.relativize(file) + ": " + found.group()));
         }
         assertThat(leading).isEmpty();
     }
@@ -145,18 +146,36 @@ class CitationTest {
         assertThat(missing).isEmpty();
     }
 
-    /** A table without a column for tests names them in the text of its section. */
+    /** A section of the list without a table names the tests of all its rows. */
     @Test
     void everyClaimOfCompatibilityNamesATest() throws IOException {
-        List<String> untested = new ArrayList<>();
-        for (String section : Files.readString(DOCS.resolve("compatibility.md")).split("\n#+ ", -1)) {
-            boolean hasColumn = section.contains("| test |");
-            section.lines()
-                    .filter(line -> line.startsWith("| ") && CLAIM.matcher(line).find())
-                    .filter(row -> !TEST.matcher(hasColumn ? row : section).find())
-                    .forEach(untested::add);
-        }
-        assertThat(untested).isEmpty();
+        Map<String, String> tests = sections(ROOT.resolve("verification/compatibility-tests.md"));
+        Map<String, String> claims = sections(DOCS.resolve("compatibility.md"));
+
+        assertThat(claims.keySet()).containsAll(tests.keySet());
+        claims.forEach((title, section) -> {
+            List<String> listed = firstCells(tests.getOrDefault(title, ""), TEST);
+            assertThat(listed).as(title).isSubsetOf(firstCells(section, Pattern.compile("")));
+            if (!listed.isEmpty() || !tests.containsKey(title)) {
+                assertThat(firstCells(section, CLAIM)).as(title).isSubsetOf(listed);
+            }
+        });
+    }
+
+    /** Returns the sections by their titles, with each link reduced to its text. */
+    private static Map<String, String> sections(Path page) throws IOException {
+        return Stream.of(Files.readString(page)
+                        .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
+                        .split("\n#+ ", -1))
+                .skip(1)
+                .collect(Collectors.toMap(section -> section.substring(0, section.indexOf('\n')), section -> section));
+    }
+
+    private static List<String> firstCells(String section, Pattern inRow) {
+        return section.lines()
+                .filter(line -> line.startsWith("| ") && inRow.matcher(line).find())
+                .map(row -> row.substring(1, row.indexOf(" |", 1)))
+                .toList();
     }
 
     @Test
