@@ -21,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -317,7 +318,7 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Unregisters an ended transaction. Later calls are refused, unless it was abandoned. */
     void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, HeldState.Ended end) {
-        held.cancelTimer();
+
         // Record the result first: a thread that no longer finds the transaction must find its result.
         if (!(end instanceof HeldState.Abandoned)) {
             endReasons.put(held.key().transaction(), end);
@@ -332,6 +333,8 @@ public final class HeldTransactions implements AutoCloseable {
             changeBranches(held.key().transaction(), branches -> branches.remove(held));
             notifyAll();
         }
+        // The timer is set under the lock, after the transaction has become visible.
+        held.cancelTimer();
         Optional.ofNullable(places.remove(held)).ifPresent(Place::close);
         if (vote == null || vote == Vote.REFUSED) {
             deferred.forEach(workKey -> callbacks.fire(workKey, false));
@@ -393,7 +396,10 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     private synchronized List<HeldTransaction> all() {
-        return open.values().stream().flatMap(List::stream).toList();
+        return open.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(held -> held.key().transaction()))
+                .toList();
     }
 
     /** Rejects new transactions, waits up to {@code timeout} for the open ones, and rolls back those that remain. */
