@@ -38,6 +38,9 @@ public final class OutsideWrites {
     private static final String WRITE = "A write outside of any global transaction is committed independently";
     private static final Duration LOG_INTERVAL = Duration.ofDays(1);
 
+    /** Requests and tasks may share a call site, so the tasks' warning has its own key. */
+    private static final String IN_TASK = "task ";
+
     private final Mode mode;
     private final CallSites sites;
     private final ContextlessWork contextless;
@@ -104,11 +107,12 @@ public final class OutsideWrites {
             return;
         }
         String site = sites.find();
-        if (warned.hasWarned(site)) {
+        String key = strictModeRejects.getAsBoolean() ? IN_TASK + site : site;
+        if (warned.hasWarned(key)) {
             return;
         }
-        long count = commitCounts.get(site).orElse(0L) + 1;
-        commitCounts.put(site, count);
+        long count = commitCounts.get(key).orElse(0L) + 1;
+        commitCounts.put(key, count);
         if (Long.bitCount(count) == 1 && driver.hasWritten(connection)) {
             warn(site, strictModeRejects);
         }
@@ -148,10 +152,9 @@ public final class OutsideWrites {
         }
     }
 
-    /** Requests and tasks may share a call site, so the tasks' warning has its own key. */
     private void warn(String site, BooleanSupplier strictModeRejects) {
         boolean isNew = warned.tryAcquire(site);
-        String inTask = "task " + site;
+        String inTask = IN_TASK + site;
         if (!warned.hasWarned(inTask) && strictModeRejects.getAsBoolean() && warned.tryAcquire(inTask)) {
             LOG.warn(
                     WRITE + ". concordat.strict=true rejects it, because its task has no transaction context. "

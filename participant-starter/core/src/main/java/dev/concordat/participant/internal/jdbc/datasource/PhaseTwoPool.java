@@ -42,8 +42,8 @@ public final class PhaseTwoPool implements AutoCloseable {
         if (isShared()) {
             LOG.warn(
                     "The DataSource is not a supported pool, so phase two and snapshots share its connections with the"
-                            + " application. Requests that wait for a prepared branch can then block its commit,"
-                            + " dataSource={}, type={}, remedy={}",
+                            + " application. Requests that wait for a prepared branch can then block its commit."
+                            + " concordat.strict=true rejects snapshots on it, dataSource={}, type={}, remedy={}",
                     source,
                     applicationDataSource.getClass().getName(),
                     REMEDY);

@@ -68,7 +68,7 @@ public final class ContextlessWork {
         return detected;
     }
 
-    /** Whether strict mode is off, and would reject the current thread's writes. */
+    /** Whether strict mode is off, and would reject the current thread's writes. It would turn Reactor's propagation on. */
     public boolean wouldBeRejected() {
         return !isStrict() && Handover.lacksContext(true);
     }

@@ -125,4 +125,17 @@ class OutsideWritesTest {
                 .asString()
                 .contains("concordat.strict=true rejects");
     }
+
+    @Test
+    void taskIsReportedAtACallSiteThatARequestHasUsed(CapturedOutput output) throws SQLException {
+        ScriptedDatabase server = new ScriptedDatabase("app").returnValue("pg_current_xact_id_if_assigned", "77");
+        OutsideWrites writes = ready(Mode.WARN);
+
+        for (boolean inTask : List.of(false, true)) {
+            writes.beforeCommit(
+                    server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> inTask);
+        }
+
+        assertThat(output).contains("concordat.strict=true rejects");
+    }
 }
