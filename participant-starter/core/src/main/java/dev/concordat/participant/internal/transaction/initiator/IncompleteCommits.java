@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports transactions that returned to their caller before every participant had confirmed the commit. The caller's next read
- * may miss such a commit. Logs at most one warning per participant in 10 minutes, with the number of such commits since the previous one. Thread-safe.
+ * may miss such a commit. Logs at most one warning per participant in 10 minutes, with the number of such commits
+ * since the previous one. Thread-safe.
  */
 public final class IncompleteCommits {
 
