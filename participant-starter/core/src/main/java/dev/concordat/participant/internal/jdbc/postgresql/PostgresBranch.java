@@ -100,7 +100,7 @@ final class PostgresBranch implements OpenBranch {
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(key.transaction(), traits.transactionCommand());
         }
-        precedesSnapshot |= traits.has(Effect.PRECEDES_SNAPSHOT);
+        precedesSnapshot |= !executed && traits.precedesSnapshot();
         mayNotify |= traits.has(Effect.MENTIONS_NOTIFY) || functions.mayNotify(traits.code());
         mayLock |= traits.has(Effect.LOCKS_TRANSACTION) || functions.mayLock(traits.code());
         if (traits.has(Effect.MENTIONS_LOCK_TIMEOUT)) {

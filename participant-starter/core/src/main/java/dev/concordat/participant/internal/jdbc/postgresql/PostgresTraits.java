@@ -31,6 +31,7 @@ record PostgresTraits(
     private static final Pattern WRITES =
             Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b");
     private static final Pattern INSERT = Pattern.compile("(?s)insert\\b(?!.*\\bupdate\\b)");
+    private static final Pattern WITHOUT_SNAPSHOT = Pattern.compile("(?:set|reset|lock)\\b");
     private static final Pattern COMMAND =
             Pattern.compile("(commit|abort|end|begin|start\\s+transaction|prepare\\s+transaction"
                     + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b");
@@ -45,8 +46,6 @@ record PostgresTraits(
         MENTIONS_NOTIFY("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b"),
         NOTIFIES("(?:^|;)\\s*notify\\b|\\bpg_notify\"?\\s*\\("),
         MENTIONS_LOCK_TIMEOUT("lock_timeout"),
-        /** Begins with a statement that takes no snapshot, so SET TRANSACTION may follow. The code of SHOW is empty. */
-        PRECEDES_SNAPSHOT("^(?:$|(?:set|reset|lock)\\b)"),
         USES_SAVEPOINT("(?:^|;)(?:savepoint|release|rollback)\\b"),
         ROLLS_BACK_TO_SAVEPOINT("\\brollback\\s+(?:(?:work|transaction)\\s+)?to\\b"),
         SETS_SESSION(
@@ -119,6 +118,11 @@ record PostgresTraits(
 
     boolean has(Effect effect) {
         return effects.contains(effect);
+    }
+
+    /** Whether it begins with a statement that takes no snapshot, so that SET TRANSACTION may follow. SHOW has no code. */
+    boolean precedesSnapshot() {
+        return code.isEmpty() || WITHOUT_SNAPSHOT.matcher(code).lookingAt();
     }
 
     @Override
