@@ -6,6 +6,7 @@ import java.security.CodeSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the application's call site on the current stack: the innermost frame of an application class, or else of a
@@ -71,6 +72,11 @@ public final class CallSites {
         return stack.walk(this::first);
     }
 
+    /** Like {@link #find}, but returns {@code name}, if there is one, in place of the thread's name. */
+    public String findOr(@Nullable String name) {
+        return name == null ? find() : stack.walk(frames -> firstOr(frames, name));
+    }
+
     /** Returns the starter's direct caller, whatever it is, and then all its callers outside the known frameworks. */
     public String path() {
         List<StackFrame> callers =
@@ -89,6 +95,10 @@ public final class CallSites {
 
     /** Returns the call site among frames that are ordered innermost first. */
     String first(Stream<StackFrame> frames) {
+        return firstOr(frames, "thread " + Thread.currentThread().getName());
+    }
+
+    private String firstOr(Stream<StackFrame> frames, String name) {
         Iterator<StackFrame> iterator = frames.limit(MAX_FRAMES).iterator();
         StackFrame fallback = null;
         while (iterator.hasNext()) {
@@ -101,7 +111,7 @@ public final class CallSites {
                 fallback = frame;
             }
         }
-        return fallback == null ? "thread " + Thread.currentThread().getName() : format(fallback);
+        return fallback == null ? name : format(fallback);
     }
 
     private Kind kind(Class<?> type) {

@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Applies the policy for writes to a participating DataSource outside any global transaction. No check runs until the
@@ -94,7 +95,7 @@ public final class OutsideWrites {
     /** Called when the driver reports that a statement has written. See {@link ContextlessWork#wouldBeRejected} for the argument. */
     void onWrite(BooleanSupplier strictModeRejects) {
         if (applies(Mode.WARN)) {
-            warn(sites.find(), strictModeRejects);
+            warn(writeSite(), strictModeRejects);
         }
     }
 
@@ -106,7 +107,7 @@ public final class OutsideWrites {
         if (!applies(Mode.WARN)) {
             return;
         }
-        String site = sites.find();
+        String site = writeSite();
         String key = strictModeRejects.getAsBoolean() ? IN_TASK + site : site;
         if (warned.hasWarned(key)) {
             return;
@@ -150,6 +151,11 @@ public final class OutsideWrites {
                     transaction.isIndependent(),
                     site);
         }
+    }
+
+    /** When JPA flushes at the commit of a controller's or listener's own transaction, no application code is on the stack. */
+    private String writeSite() {
+        return sites.findOr(TransactionSynchronizationManager.getCurrentTransactionName());
     }
 
     private void warn(String site, BooleanSupplier strictModeRejects) {

@@ -9,10 +9,16 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests when writes outside a global transaction are logged, and when they are rejected. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -137,5 +143,28 @@ class OutsideWritesTest {
         }
 
         assertThat(output).contains("concordat.strict=true rejects");
+    }
+
+    @Test
+    void writeWithoutApplicationCodeIsNamedAfterItsLocalTransaction(CapturedOutput output) throws Exception {
+        OutsideWrites writes = ready(Mode.WARN);
+        BooleanSupplier strictModeRejects = () -> false;
+        // A method reference leaves no frame of this class on the stack.
+        Consumer<BooleanSupplier> flush = writes::onWrite;
+
+        for (int request = 0; request < 2; request++) {
+            ExecutorService thread = Executors.newSingleThreadExecutor();
+            try {
+                thread.execute(() -> TransactionSynchronizationManager.setCurrentTransactionName("Orders.rename"));
+                CompletableFuture.completedFuture(strictModeRejects)
+                        .thenAcceptAsync(flush, thread)
+                        .get();
+            } finally {
+                thread.shutdown();
+            }
+        }
+
+        assertThat(warnings(output)).isOne();
+        assertThat(output).contains("at=Orders.rename");
     }
 }
