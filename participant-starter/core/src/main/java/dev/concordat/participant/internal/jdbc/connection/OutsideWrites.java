@@ -36,7 +36,6 @@ public final class OutsideWrites {
     private static final Logger LOG = LoggerFactory.getLogger(OutsideWrites.class);
     private static final int MAX_SITES = 1_000;
     private static final int WARNINGS_PER_HOUR = 3;
-    private static final String WRITE = "A write outside of any global transaction is committed independently";
     private static final Duration LOG_INTERVAL = Duration.ofDays(1);
 
     /** Requests and tasks may share a call site, so the tasks' warning has its own key. */
@@ -163,17 +162,19 @@ public final class OutsideWrites {
         String inTask = IN_TASK + site;
         if (!warned.hasWarned(inTask) && strictModeRejects.getAsBoolean() && warned.tryAcquire(inTask)) {
             LOG.warn(
-                    WRITE + ". concordat.strict=true rejects it, because its task has no transaction context. "
+                    "A write outside of any global transaction is committed independently."
+                            + " concordat.strict=true rejects it, because its task has no transaction context. "
                             + ContextlessWork.REMEDY + ", at={}, thread={}",
                     site,
                     Thread.currentThread().getName());
         } else if (isNew && IntStream.range(0, WARNINGS_PER_HOUR).anyMatch(hourlyWarnings::tryAcquire)) {
             LOG.warn(
-                    WRITE + ". If that is intended, set concordat.participant.writes-outside=allow. Beyond "
+                    "A write outside of any global transaction is committed independently."
+                            + " If that is intended, set concordat.participant.writes-outside=allow. Beyond "
                             + WARNINGS_PER_HOUR + " in an hour, such call sites are logged at INFO, at={}",
                     site);
         } else if (isNew) {
-            LOG.info(WRITE + ", at={}", site);
+            LOG.info("A write outside of any global transaction is committed independently, at={}", site);
         }
     }
 }
