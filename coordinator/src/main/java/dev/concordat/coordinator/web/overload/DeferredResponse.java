@@ -127,9 +127,8 @@ public final class DeferredResponse {
 
     private boolean isClosed() {
         try {
-            // Does not block or consume input, and fails at the end of the stream.
-            connection.isReadyForRead();
-            return connection.isClosed();
+            // Does not block or consume input. At the end of the stream, Tomcat returns -1 or throws, by its version.
+            return connection.read(false, new byte[0], 0, 0) < 0 || connection.isClosed();
         } catch (IOException closed) {
             return true;
         }
