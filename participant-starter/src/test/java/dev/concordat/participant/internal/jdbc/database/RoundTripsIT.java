@@ -146,8 +146,7 @@ class RoundTripsIT {
         BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
         BranchScope.Binding binding = scope.bind();
         try {
-            // The schema, between BEGIN and COMMIT AND CHAIN, with the name and idle timeout of the session; the
-            // insert.
+            // BEGIN; the schema, with the name and idle timeout of the session; the insert.
             // Then the schema; a savepoint; the insert.
             for (String text : List.of("first", "second")) {
                 wire.reset();
@@ -157,7 +156,7 @@ class RoundTripsIT {
                         .isEqualTo(text.equals("first") ? 2 : 3);
                 assertThat(wire.statements())
                         .as("statements of the %s call: %s", text, wire.texts())
-                        .isEqualTo(text.equals("first") ? 6 : 3);
+                        .isEqualTo(3);
             }
         } finally {
             binding.close();
