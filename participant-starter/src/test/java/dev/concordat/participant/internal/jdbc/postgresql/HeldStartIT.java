@@ -119,6 +119,27 @@ class HeldStartIT {
     }
 
     @Test
+    void connectionThatIsLostBeforeTheTransactionBeginsAgainRefusesTheBranch() throws SQLException {
+        try (Connection physical = database.connect()) {
+            String session = query(physical, "select pg_backend_pid()");
+
+            assertThatThrownBy(() -> hold(physical, connection -> {
+                        try (Statement statement = connection.createStatement()) {
+                            assertThat(openSessions()).hasSize(1);
+                            fixture.query("select pg_terminate_backend(" + session + ", 10000)");
+                            assertThatThrownBy(() -> statement.execute("set transaction isolation level serializable"))
+                                    .isInstanceOf(SQLException.class);
+                        }
+                        JdbcFixture.execute(connection, "insert into note values ('a')");
+                    }))
+                    .isInstanceOf(SQLException.class);
+
+            assertThat(fixture.resource().vote(fixture.key("1")).vote()).isEqualTo(Vote.REFUSED);
+            assertThat(fixture.notes()).isEmpty();
+        }
+    }
+
+    @Test
     void savepointBeforeTheFirstStatementSurvives() throws SQLException {
         try (Connection physical = database.connect()) {
             hold(physical, connection -> {

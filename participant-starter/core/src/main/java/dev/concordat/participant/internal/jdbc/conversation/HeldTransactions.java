@@ -318,7 +318,6 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Unregisters an ended transaction. Later calls are refused, unless it was abandoned. */
     void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, HeldState.Ended end) {
-
         // Record the result first: a thread that no longer finds the transaction must find its result.
         if (!(end instanceof HeldState.Abandoned)) {
             endReasons.put(held.key().transaction(), end);
