@@ -40,6 +40,7 @@ class SpringBootGuideIT {
 
     private static final Page GUIDE = Page.of("spring-boot.md");
     private static final Page README = Page.of("../README.md");
+    private static final String SECRET = "TRANSACTION_SECRET=any-secret-of-32-characters-or-more";
     private static final String IMPORTS = Stream.of(
                     "static dev.concordat.verification.guide.shop.Order.Status.PAID",
                     "dev.concordat.participant.GlobalTransactional",
@@ -68,6 +69,7 @@ class SpringBootGuideIT {
         compile("Reservations", GUIDE.blockWith("class Reservations"));
         compile("Mistaken", service.replace("Orders", "Mistaken").replace("@Transactional", ""));
         Files.writeString(directory.resolve("application.yaml"), GUIDE.blockWith("spring.application.name"));
+        configure(SECRET);
         classes = new URLClassLoader(
                 new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
         stock = start("Reservations", servers.createDatabase("guide_stock"), "unused");
@@ -136,8 +138,7 @@ class SpringBootGuideIT {
 
     @Test
     void oneLineKeepsExistingTestsPassing() throws Exception {
-        Path file = Files.createDirectories(directory.resolve("config")).resolve("application.properties");
-        Files.writeString(file, GUIDE.file("src/test/resources/config/application.properties"));
+        configure(GUIDE.file("src/test/resources/config/application.properties"));
         try (var test = start("Orders", h2(), url(stock))) {
             insertOrders(test);
             payAndRollBack(test);
@@ -145,7 +146,7 @@ class SpringBootGuideIT {
 
             assertThat(paid(test)).containsExactly(2L);
         } finally {
-            Files.delete(file);
+            configure(SECRET);
         }
     }
 
@@ -156,6 +157,11 @@ class SpringBootGuideIT {
             status.flush();
             status.setRollbackOnly();
         });
+    }
+
+    private void configure(String properties) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("config")).resolve("application.properties"), properties);
     }
 
     private void compile(String name, String code) throws IOException {
