@@ -116,7 +116,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.4</version>
+      <version>3.9.6</version>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -128,7 +128,7 @@
     <dependency>
       <groupId>com.github.spotbugs</groupId>
       <artifactId>spotbugs-annotations</artifactId>
-      <version>4.9.3</version>
+      <version>4.9.8</version>
       <scope>provided</scope>
     </dependency>
 
