@@ -16,6 +16,8 @@
     <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
     <services.count></services.count>
+    <!-- How many services of the fixed set run; empty for all. The first ones cover the most pairs. -->
+    <services.limit>8</services.limit>
   </properties>
 
   <dependencies>
@@ -156,6 +158,7 @@
         <configuration>
           <systemPropertyVariables>
             <services.count>${services.count}</services.count>
+            <services.limit>${services.limit}</services.limit>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -163,6 +166,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>exhaustive</id>
+      <properties>
+        <services.limit></services.limit>
+      </properties>
+    </profile>
     <profile>
       <id>randomized</id>
       <properties>

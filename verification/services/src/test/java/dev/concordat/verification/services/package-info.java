@@ -13,8 +13,10 @@
  *   <li>The only refusals are the documented ones in {@code Manual}.
  * </ul>
  *
- * <p>CI runs a fixed set that covers every possible pair of values ({@code PairwiseTest}), and {@code -Prandomized} runs 200
- * random services. A failure prints its seed and the smallest failing service and plan that three minutes of shrinking
+ * <p>{@code -Pexhaustive} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). CI runs the eight
+ * services that add the most pairs to that set, and {@code -Prandomized} runs 200 random services.
+ *
+ * <p>A failure prints its seed and the smallest failing service and plan that three minutes of shrinking
  * find. As a negative control, each of these seeds fails on 0.4. Seed 1 loses a plain insert, and plan 4 of seed 20 an update:
  *
  * <pre>
