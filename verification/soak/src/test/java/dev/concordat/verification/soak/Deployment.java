@@ -35,6 +35,9 @@ final class Deployment implements AutoCloseable {
 
     static final String STOCK = "stock";
 
+    /** Tomcat keeps 100 KB for each request of its busiest moment, so a late peak would look like a leak. */
+    private static final String SMALL_PROCESSOR_CACHE = "--server.tomcat.processor-cache=5";
+
     private final Settings settings;
     private final Stack stack;
     private final ProcessReaper reaper;
@@ -52,6 +55,7 @@ final class Deployment implements AutoCloseable {
         List<String> node = List.of(
                 "--concordat.max-lifetime=" + Settings.RETENTION,
                 "--concordat.lra.enabled=true",
+                SMALL_PROCESSOR_CACHE,
                 // Measuring the live heap pauses a node.
                 "--concordat.raft.election-timeout=1500ms",
                 "--concordat.history.url=jdbc:postgresql://127.0.0.1:" + ports.postgres() + "/history",
@@ -222,6 +226,7 @@ final class Deployment implements AutoCloseable {
                         Stream.of(
                                 "--concordat.single-transaction=true",
                                 "--concordat.strict=true",
+                                SMALL_PROCESSOR_CACHE,
                                 "--concordat.timeout=" + Settings.RETENTION,
                                 "--spring.datasource.hikari.maximum-pool-size=8",
                                 "--concordat.participant.fence-retention=" + Settings.RETENTION,
