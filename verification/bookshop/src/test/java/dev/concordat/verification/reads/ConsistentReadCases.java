@@ -94,7 +94,7 @@ abstract class ConsistentReadCases {
         databaseA = createDatabase();
         databaseB = createDatabase();
         for (Database database : List.of(databaseA, databaseB)) {
-            execute(
+            Schemas.migrate(
                     database,
                     "create table wallet (id int primary key, balance bigint)",
                     "insert into wallet values (1, 0)");
@@ -374,7 +374,7 @@ abstract class ConsistentReadCases {
     @Test
     void everyDataSourceOfAServiceIsInTheSnapshot() throws Exception {
         Database[] databases = {createDatabase(), createDatabase()};
-        Stream.of(databases).forEach(database -> execute(database, "create table item (id int primary key)"));
+        Stream.of(databases).forEach(database -> Schemas.migrate(database, "create table item (id int primary key)"));
         try (WalletService service = WalletService.start("two-databases", null, true, coordinators, databases)) {
             List<Long> counts = read(service, BOTH.withSnapshot("*"), () -> Stream.of(databases)
                     .map(database -> {

@@ -77,7 +77,7 @@ class MariaDbClustersReadsIT extends ConsistentReadCases {
 
     @Test
     void queryThatWouldReturnCurrentRowsFailsTheRead() throws Exception {
-        execute(
+        Schemas.migrate(
                 databaseA,
                 "create table rate (percent int) engine = MyISAM",
                 "create view rates as select * from rate",

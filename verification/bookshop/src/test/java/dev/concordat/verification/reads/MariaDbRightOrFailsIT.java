@@ -77,7 +77,7 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
                 "set global log_bin_trust_function_creators = 1",
                 "create database " + other,
                 "grant all on " + other + ".* to " + database.user());
-        execute(
+        Schemas.migrate(
                 database,
                 "create table note (id int, body text, day date, fulltext (body))",
                 "create table rate (percent int) engine = MyISAM",
@@ -209,6 +209,23 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
                         return jdbc.queryForList("select * from stock");
                     }))
                     .hasMessageContaining("after the snapshot was taken");
+        }
+    }
+
+    @Test
+    void newTableIsReadInTheNextSecondAlthoughTheServerStaysBusyAfterDdl() throws Exception {
+        try (Connection holder = database.connect();
+                Statement lock = holder.createStatement()) {
+            holder.setAutoCommit(false);
+            lock.execute("update wallet set balance = 7");
+            CompletableFuture<?> query = startBlocked("select * from wallet for update");
+            Schemas.migrate(database, "create view one as select 1", "create table loan (rate int)");
+
+            assertThat(service.read(() -> jdbc.queryForList("select * from loan")))
+                    .isEmpty();
+
+            holder.rollback();
+            query.join();
         }
     }
 

@@ -49,7 +49,7 @@ abstract class RightOrFailsCases {
 
     Database createWallet() {
         Database created = createDatabase();
-        execute(
+        Schemas.migrate(
                 created,
                 "create table wallet (id int primary key, balance bigint)",
                 "create table secret (id int)",

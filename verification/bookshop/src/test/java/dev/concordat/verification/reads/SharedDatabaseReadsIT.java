@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that a cut covers the branches of a service that shares a database and has deregistered. */
 @Tag("long")
@@ -38,10 +36,10 @@ class SharedDatabaseReadsIT {
     }
 
     private static void readAroundAStoppedWriter(String name, Database database) throws Exception {
-        new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()))
-                .batchUpdate(
-                        "create table wallet (id int primary key, balance bigint)",
-                        "insert into wallet values (1, 100)");
+        Schemas.migrate(
+                database,
+                "create table wallet (id int primary key, balance bigint)",
+                "insert into wallet values (1, 100)");
         Map<String, String> settings = Map.of(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString(),
