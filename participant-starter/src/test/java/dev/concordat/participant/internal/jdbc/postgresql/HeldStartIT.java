@@ -129,6 +129,8 @@ class HeldStartIT {
                             fixture.query("select pg_terminate_backend(" + session + ", 10000)");
                             assertThatThrownBy(() -> statement.execute("set transaction isolation level serializable"))
                                     .isInstanceOf(SQLException.class);
+                            assertThatThrownBy(() -> statement.execute("select 1"))
+                                    .hasMessageContaining("it could not be started");
                         }
                         JdbcFixture.execute(connection, "insert into note values ('a')");
                     }))
