@@ -127,11 +127,8 @@ enum CrashPoint {
     /** The points that every build tests with a kill. Testing all of them would take too long. */
     static final Set<CrashPoint> IN_EVERY_BUILD = EnumSet.of(
             C6_DECISION_APPENDED_ON_THE_LEADER_ALONE,
-            C7_DECISION_APPLIED_BEFORE_THE_REPLY,
-            F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS,
             P4_PREPARED_AND_NOT_VOTED,
             P5_XA_COMMIT_RECEIVED,
-            P6_COMMITTED_AND_NOT_ACKNOWLEDGED,
             I1_BEFORE_THE_COMMIT_IS_SENT);
 
     /**

@@ -16,7 +16,7 @@
  * mvn -Pcrash verify -Dit.test=CrashMatrixIT -Dcrash.ways=throw,pause -Dcrash.points=REGEX
  * </pre>
  *
- * <p>{@code mvn -Plong verify} kills at seven points, and runs the fast scenarios in {@code FaultMatrixIT}.
+ * <p>{@code mvn -Plong verify} kills at four points, and runs the fast scenarios in {@code FaultMatrixIT}.
  * {@code mvn -Pcrash verify} runs every point in every way, and all scenarios.
  * It also runs {@code NegativeControlsIT}, whose negative
  * controls must all be detected: faked flushes, no tombstone, forgetting a commit early, no guard before PREPARE,
