@@ -33,6 +33,7 @@ class ProbeIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void mariaDbRowsTccEffectsAndMessagesMatchTheirDecisions() throws IOException {
         run(
                 "mixed",
