@@ -79,7 +79,7 @@ services:
 
   postgres:
     image: postgres:17
-    # PostgreSQL disables two-phase commit until this is set. docs/capacity.md shows how to size it.
+    # PostgreSQL disables two-phase commit until this is set. docs/operating/capacity.md shows how to size it.
     command: ["postgres", "-c", "max_prepared_transactions=200"]
     environment:
       POSTGRES_USER: concordat

@@ -233,34 +233,12 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The operator's pages, and those that problem types link to. Every node serves them. -->
+      <!-- The manual, which every node serves. -->
       <resource>
         <directory>../docs</directory>
         <includes>
-          <include>capacity.md</include>
-          <include>compatibility.md</include>
-          <include>configuration.md</include>
-          <include>console.md</include>
-          <include>contract.md</include>
-          <include>deployment.md</include>
-          <include>discovery.md</include>
-          <include>history.md</include>
-          <include>limitations.md</include>
-          <include>locks.md</include>
-          <include>consistent-reads.md</include>
-          <include>lra.md</include>
-          <include>managed-platforms.md</include>
-          <include>metrics.md</include>
-          <include>mysql.md</include>
-          <include>old-releases.md</include>
-          <include>operations.md</include>
-          <include>performance.md</include>
-          <include>postgresql.md</include>
-          <include>problems.md</include>
-          <include>runbook.md</include>
-          <include>scaling.md</include>
-          <include>security.md</include>
-          <include>upgrading.md</include>
+          <include>*.md</include>
+          <include>*/*.md</include>
         </includes>
         <targetPath>concordat-docs</targetPath>
       </resource>

@@ -72,7 +72,7 @@
         <module>stack</module>
       </modules>
     </profile>
-    <!-- Needs the coordinator's jar; see docs/lra.md. -->
+    <!-- Needs the coordinator's jar; see docs/features/lra.md. -->
     <profile>
       <id>lra</id>
       <modules>

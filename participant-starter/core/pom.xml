@@ -347,7 +347,7 @@
       <properties>
         <targetClasses>dev.concordat.participant.*</targetClasses>
         <targetTests>dev.concordat.participant.*</targetTests>
-        <!-- Only tests with an application context can verify which beans exist (docs/testing.md). -->
+        <!-- Only tests with an application context can verify which beans exist (docs/internals/testing.md). -->
         <excludedClasses>dev.concordat.participant.autoconfigure.*AutoConfiguration,dev.concordat.participant.autoconfigure.*AutoConfiguration$*</excludedClasses>
         <mutation.threshold>90</mutation.threshold>
       </properties>

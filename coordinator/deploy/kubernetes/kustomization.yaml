@@ -1,4 +1,4 @@
-# Three coordinators. Set the values that docs/deployment.md lists, then run:
+# Three coordinators. Set the values that docs/operating/deployment.md lists, then run:
 # kubectl apply -k coordinator/deploy/kubernetes
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,4 +1,4 @@
-# Alerts that need a person's attention. Each links to a section of docs/runbook.md, which every node serves: replace
+# Alerts that need a person's attention. Each links to a section of docs/operating/runbook.md, which every node serves: replace
 # http://127.0.0.1:8700 with the URL of one of your nodes. Coordinators are scraped as job concordat-coordinator (see
 # prometheus.yml in this directory).
 groups:

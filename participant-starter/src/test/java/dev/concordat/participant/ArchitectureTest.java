@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
-/** Checks the starter's packages against docs/architecture.md. */
+/** Checks the starter's packages against docs/internals/architecture.md. */
 @AnalyzeClasses(packages = ArchitectureTest.BASE, importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("lint")
 class ArchitectureTest {

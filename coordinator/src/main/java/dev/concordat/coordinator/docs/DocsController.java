@@ -16,9 +16,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.util.HtmlUtils;
 
-/**
- * Serves the problem descriptions and the operator documentation, without authentication. Created on the first request.
- */
+/** Serves the problem descriptions and the manual, without authentication. Created on the first request. */
 @Controller
 @Lazy
 final class DocsController {
@@ -37,8 +35,12 @@ final class DocsController {
 
     @GetMapping(DocsRenderer.BASE_PATH + "{name}")
     ResponseEntity<byte[]> page(@PathVariable String name) {
-        return respond(
-                docsRenderer.page(name), "/concordat/docs/runbook.md and /concordat/docs/problems.md are there.");
+        return respond(docsRenderer.page(name), "/concordat/docs/README.md lists all pages.");
+    }
+
+    @GetMapping(DocsRenderer.BASE_PATH + "{folder}/{name}")
+    ResponseEntity<byte[]> pageInFolder(@PathVariable String folder, @PathVariable String name) {
+        return page(folder + "/" + name);
     }
 
     private ResponseEntity<byte[]> respond(Optional<DocsRenderer.Page> found, String hint) {

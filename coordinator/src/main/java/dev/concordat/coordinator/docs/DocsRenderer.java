@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.docs;
 
-import dev.concordat.protocol.ProblemType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -8,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
@@ -22,13 +22,17 @@ import org.jspecify.annotations.Nullable;
 /** Renders the pages of the repository's {@code docs} directory as HTML. Thread-safe. */
 final class DocsRenderer {
 
-    /** The path under which each page is served by its file name. */
+    /** The path under which each page is served, by its path below {@code docs}. */
     static final String BASE_PATH = "/concordat/docs/";
 
     /** The page that has a section for each problem, headed by its slug. */
-    private static final String PROBLEMS = "problems.md";
+    private static final String PROBLEMS = "reference/problems.md";
 
-    private static final Pattern NAME = Pattern.compile("[a-z-]+\\.md");
+    /** The folders whose pages are also served by their file names alone, which alerts and the console link to. */
+    private static final List<String> FOLDERS =
+            List.of("start", "concepts", "using", "features", "integrations", "operating", "reference", "internals");
+
+    private static final Pattern PATH = Pattern.compile("([a-z]+/)?([a-z0-9-]+|README)\\.md");
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());
 
@@ -42,7 +46,7 @@ final class DocsRenderer {
     @FunctionalInterface
     interface PageSource {
 
-        /** Opens the named file, or returns null if there is none. */
+        /** Opens the file at a path below {@code docs}, or returns null if there is none. */
         @Nullable
         InputStream open(String name);
     }
@@ -51,7 +55,7 @@ final class DocsRenderer {
         this.pageSource = pageSource;
     }
 
-    /** Returns the handbook of the pages in this jar. */
+    /** Returns a renderer of the pages in this jar. */
     static DocsRenderer fromClasspath() {
         return new DocsRenderer(name -> DocsRenderer.class.getResourceAsStream("/concordat-docs/" + name));
     }
@@ -64,16 +68,18 @@ final class DocsRenderer {
      */
     record Page(String title, String body) {}
 
-    /** Returns the page with the given file name; empty if there is none. */
+    /** Returns the page with the given path below {@code docs}, or with the given file name; empty if there is none. */
     Optional<Page> page(String name) {
-        return read(name).map(document -> render(document, name));
+        return Stream.concat(Stream.of(name), FOLDERS.stream().map(folder -> folder + "/" + name))
+                .flatMap(path -> read(path).map(document -> render(document, path)).stream())
+                .findFirst();
     }
 
-    /** Returns a problem's section of {@code docs/problems.md}; empty if the slug is unknown. */
+    /** Returns a problem's section of {@code docs/reference/problems.md}; empty if the slug is unknown. */
     Optional<Page> problem(String slug) {
         return read(PROBLEMS)
                 .flatMap(document -> section(document, slug))
-                .map(section -> render(section, ProblemType.PAGE));
+                .map(section -> render(section, PROBLEMS));
     }
 
     private Page render(Node document, String name) {
@@ -109,7 +115,7 @@ final class DocsRenderer {
     }
 
     private Optional<String> text(String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!PATH.matcher(name).matches()) {
             return Optional.empty();
         }
         try (InputStream file = pageSource.open(name)) {

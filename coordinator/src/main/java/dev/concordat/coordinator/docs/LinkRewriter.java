@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.docs;
 
+import java.net.URI;
 import java.util.function.Predicate;
 import org.commonmark.node.AbstractVisitor;
 import org.commonmark.node.Image;
@@ -18,8 +19,8 @@ final class LinkRewriter extends AbstractVisitor {
     /**
      * Creates the visitor.
      *
-     * @param page the page that contains the links
-     * @param served whether a page with a given name exists
+     * @param page the path of the page that contains the links
+     * @param served whether a page with a given path exists
      */
     LinkRewriter(String page, Predicate<String> served) {
         this.page = page;
@@ -30,11 +31,14 @@ final class LinkRewriter extends AbstractVisitor {
     public void visit(Link link) {
         visitChildren(link);
         String target = link.getDestination();
-        String name = target.startsWith("#") ? page : target.split("#", 2)[0];
-        if (served.test(name)) {
-            String anchor = target.contains("#") ? target.substring(target.indexOf('#')) : "";
-            link.setDestination(DocsRenderer.BASE_PATH + name + anchor);
-        } else if (!target.startsWith("https://")) {
+        if (target.startsWith("https://")) {
+            return;
+        }
+        String file = target.split("#", 2)[0];
+        String path = file.isEmpty() ? page : URI.create(page).resolve(file).toString();
+        if (served.test(path)) {
+            link.setDestination(DocsRenderer.BASE_PATH + path + target.substring(file.length()));
+        } else {
             replaceWithText(link);
         }
     }

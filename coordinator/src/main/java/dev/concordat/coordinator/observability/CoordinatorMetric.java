@@ -13,7 +13,7 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of every coordinator node, in addition to those of Spring, Tomcat and the JVM. {@code docs/metrics.md} is
+ * The meters of every coordinator node, in addition to those of Spring, Tomcat and the JVM. {@code metrics.md} is
  * generated from this enum.
  */
 public enum CoordinatorMetric implements MeterDocumentation {

@@ -99,7 +99,7 @@ class DeploymentFilesTest {
     /** Returns the properties of coordinators and services, spelled as environment variables. */
     private static Set<String> properties() throws IOException {
         return Pattern.compile("^\\| `(concordat\\.[a-z0-9.-]+)`", Pattern.MULTILINE)
-                .matcher(Files.readString(ROOT.resolve("docs").resolve("configuration.md")))
+                .matcher(Files.readString(ROOT.resolve("docs/reference/configuration.md")))
                 .results()
                 .map(found -> found.group(1).replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT))
                 .collect(Collectors.toCollection(TreeSet::new));

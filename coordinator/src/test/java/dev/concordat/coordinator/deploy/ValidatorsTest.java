@@ -51,7 +51,7 @@ class ValidatorsTest {
                 Files.copy(file, base.resolve(file.getFileName()));
             }
         }
-        Matcher guide = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/deployment.md")));
+        Matcher guide = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/operating/deployment.md")));
         assertThat(guide.find()).isTrue();
         Path overlay = Files.createDirectories(copy.resolve("shop/overlay"));
         Files.writeString(overlay.resolve("kustomization.yaml"), guide.group(1));

@@ -20,7 +20,7 @@ class AlertsTest {
 
     @Test
     void everyAlertLeadsToASectionOfTheRunbook() throws IOException {
-        List<String> anchors = Files.readAllLines(Path.of("..", "docs", "runbook.md")).stream()
+        List<String> anchors = Files.readAllLines(Path.of("..", "docs", "operating", "runbook.md")).stream()
                 .filter(line -> line.startsWith("## "))
                 .map(line -> line.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
                 .toList();

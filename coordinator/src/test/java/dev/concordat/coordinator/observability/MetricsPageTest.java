@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class MetricsPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "metrics.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
 
     @Test
     void documentedCoordinatorMetricsMatchTheCode() throws IOException {

@@ -46,6 +46,8 @@ class ProblemPagesTest {
                 .contains("<title>unauthenticated · Concordat</title>")
                 .contains("concordat.security.token");
         assertThat(node.get("/concordat/docs/runbook.md").response().body()).contains("id=\"nobody-leads\"");
+        assertThat(node.get("/concordat/docs/operating/runbook.md").response().body())
+                .contains("id=\"nobody-leads\"");
         assertThat(node.get("/concordat/problems/no-such").slug()).isEqualTo("not-found");
     }
 

@@ -20,7 +20,7 @@ class AbortReasonDocumentationTest {
 
     @Test
     void contractListsEveryReasonOfTheCoordinator() throws IOException {
-        assertThat(Files.readString(ROOT.resolve("docs/contract.md")))
+        assertThat(Files.readString(ROOT.resolve("docs/reference/contract.md")))
                 .contains(Stream.of(AbortReason.values())
                         .map(reason -> "`" + reason.wireName() + "`")
                         .toList());
@@ -36,7 +36,7 @@ class AbortReasonDocumentationTest {
     }
 
     private static List<String> documentedReasons() throws IOException {
-        return Files.readAllLines(ROOT.resolve("docs/problems.md")).stream()
+        return Files.readAllLines(ROOT.resolve("docs/reference/problems.md")).stream()
                 .dropWhile(line -> !line.startsWith("| `reason()`"))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))

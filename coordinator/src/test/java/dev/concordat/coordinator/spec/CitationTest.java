@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -116,11 +117,12 @@ class CitationTest {
     @Test
     void everySectionThatCodeCitesExists() throws IOException {
         List<String> missing = new ArrayList<>();
-        for (Path file : texts()) {
+        List<Path> files = texts();
+        for (Path file : files) {
             if (file.toString().endsWith(".java") && !file.endsWith("CitationTest.java")) {
                 for (MatchResult cited :
                         PAGE.matcher(unwrapped(citing(file))).results().toList()) {
-                    if (!exists(cited)) {
+                    if (!exists(files, cited)) {
                         missing.add(ROOT.relativize(file) + ": " + cited.group());
                     }
                 }
@@ -150,7 +152,7 @@ class CitationTest {
     @Test
     void everyClaimOfCompatibilityNamesATest() throws IOException {
         Map<String, String> tests = sections(ROOT.resolve("verification/compatibility-tests.md"));
-        Map<String, String> claims = sections(DOCS.resolve("compatibility.md"));
+        Map<String, String> claims = sections(DOCS.resolve("reference/compatibility.md"));
 
         assertThat(claims.keySet()).containsAll(tests.keySet());
         claims.forEach((title, section) -> {
@@ -219,12 +221,14 @@ class CitationTest {
         return false;
     }
 
-    private static boolean exists(MatchResult cited) throws IOException {
-        Path page = DOCS.resolve(cited.group(1));
-        if (!Files.exists(page)) {
+    private static boolean exists(List<Path> files, MatchResult cited) throws IOException {
+        Optional<Path> page = files.stream()
+                .filter(file -> file.startsWith(DOCS) && file.endsWith(cited.group(1)))
+                .findFirst();
+        if (page.isEmpty()) {
             return false;
         }
-        String text = Files.readString(page);
+        String text = Files.readString(page.get());
         if (cited.group(2) != null) {
             return text.contains("\n## " + cited.group(2) + ". ");
         }
@@ -234,7 +238,7 @@ class CitationTest {
     /** Returns the names in the first table column of the pages that define them. */
     private static Set<String> defined() throws IOException {
         Set<String> names = new TreeSet<>();
-        for (String page : List.of("rules.md", "protocol.md", "../verification/fault-matrix.txt")) {
+        for (String page : List.of("internals/rules.md", "internals/protocol.md", "../verification/fault-matrix.txt")) {
             Matcher first =
                     Pattern.compile("(?m)^\\| ([A-Z][0-9][^|]*) \\|").matcher(Files.readString(DOCS.resolve(page)));
             while (first.find()) {

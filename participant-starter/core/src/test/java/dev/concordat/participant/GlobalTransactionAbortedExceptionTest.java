@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GlobalTransactionAbortedExceptionTest {
 
     static Stream<Arguments> documentedReasons() throws IOException {
-        return Files.readAllLines(Path.of("../../docs/problems.md")).stream()
+        return Files.readAllLines(Path.of("../../docs/reference/problems.md")).stream()
                 .dropWhile(line -> !line.startsWith("| `reason()`"))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))

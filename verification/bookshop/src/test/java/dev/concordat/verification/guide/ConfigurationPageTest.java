@@ -16,13 +16,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Checks that the tables of {@code docs/configuration.md} match the properties' metadata. {@code -Dconfiguration.write}
+ * Checks that the tables of {@code configuration.md} match the properties' metadata. {@code -Dconfiguration.write}
  * regenerates them.
  */
 class ConfigurationPageTest {
 
     private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
-    private static final Path PAGE = REPOSITORY.resolve("docs/configuration.md");
+    private static final Path PAGE = REPOSITORY.resolve("docs/reference/configuration.md");
     private static final String METADATA = "target/classes/META-INF/spring-configuration-metadata.json";
     private static final Pattern TABLE =
             Pattern.compile("(<!-- properties of (\\S+) -->\n).*?(<!-- end -->)", Pattern.DOTALL);

@@ -33,7 +33,7 @@ import org.xml.sax.InputSource;
 @Tag("long")
 class GettingStartedIT {
 
-    private static final Page PAGE = Page.of("getting-started.md");
+    private static final Page PAGE = Page.of("start/getting-started.md");
 
     /** South starts first and never calls North. */
     private static final String UNUSED_PORT = "0";

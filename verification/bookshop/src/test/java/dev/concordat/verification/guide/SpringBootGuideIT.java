@@ -38,7 +38,7 @@ import org.springframework.web.client.HttpServerErrorException;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SpringBootGuideIT {
 
-    private static final Page GUIDE = Page.of("spring-boot.md");
+    private static final Page GUIDE = Page.of("start/spring-boot.md");
     private static final Page README = Page.of("../README.md");
     private static final String SECRET = "TRANSACTION_SECRET=any-secret-of-32-characters-or-more";
     private static final String IMPORTS = Stream.of(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The meters that the starter registers in a service. With several databases, the gauges describe the one that has the
- * fewest slots left. {@code docs/metrics.md} is generated from this enum.
+ * fewest slots left. {@code docs/reference/metrics.md} is generated from this enum.
  */
 public enum ParticipantMetric implements MeterDocumentation {
     SLOTS_USED(

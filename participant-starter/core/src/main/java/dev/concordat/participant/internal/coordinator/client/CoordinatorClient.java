@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of the coordinators' REST API (docs/contract.md, section 2) for participants and initiators. Thread-safe.
+ * The client of the coordinators' REST API (contract.md, section 2) for participants and initiators. Thread-safe.
  * It requests and queries decisions. Every other part of the API has a client of its own; they share one transport.
  */
 public final class CoordinatorClient {

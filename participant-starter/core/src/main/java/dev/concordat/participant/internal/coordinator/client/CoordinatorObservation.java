@@ -5,7 +5,7 @@ import io.micrometer.observation.docs.ObservationDocumentation;
 
 /**
  * The Micrometer observations that this service records for its exchanges with the coordinators. {@code
- * docs/metrics.md} is generated from them.
+ * docs/reference/metrics.md} is generated from them.
  */
 public enum CoordinatorObservation implements ObservationDocumentation {
     /** Requesting a decision. */

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the coordinators' callbacks (docs/contract.md, section 3). It has its own JSON mapper, so the application's
+ * Handles the coordinators' callbacks (contract.md, section 3). It has its own JSON mapper, so the application's
  * JSON configuration has no effect on it.
  */
 public final class Callbacks {

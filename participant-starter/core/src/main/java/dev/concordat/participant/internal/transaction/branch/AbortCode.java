@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.transaction.branch;
 import java.util.Locale;
 
 /**
- * The reasons for which the starter aborts, which docs/problems.md explains. A reason that another process reports stays a
+ * The reasons for which the starter aborts, which problems.md explains. A reason that another process reports stays a
  * string, because a newer version may have more.
  */
 public enum AbortCode {

@@ -33,7 +33,8 @@ class SignaturesTest {
 
     @Test
     void producesTheTestVectorOfTheContract() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/contract.md"))).contains(SECRET, NAME + ": " + signed + "\n");
+        assertThat(Files.readString(Path.of("../../docs/reference/contract.md")))
+                .contains(SECRET, NAME + ": " + signed + "\n");
     }
 
     @ParameterizedTest
