@@ -77,9 +77,7 @@ final class DocsRenderer {
 
     /** Returns a problem's section of {@code docs/reference/problems.md}; empty if the slug is unknown. */
     Optional<Page> problem(String slug) {
-        return read(PROBLEMS)
-                .flatMap(document -> section(document, slug))
-                .map(section -> render(section, PROBLEMS));
+        return read(PROBLEMS).flatMap(document -> section(document, slug)).map(section -> render(section, PROBLEMS));
     }
 
     private Page render(Node document, String name) {

@@ -47,16 +47,14 @@ class LinksTest {
             Pattern.compile("(?<!concordat/)\\b(docs/[\\w/-]+\\.md)(#[\\w-]+)?(?:, ([A-Z][a-z]*(?: [a-z]+)*))?");
 
     /** The pages that released coordinators serve. Only add to this list. */
-    private static final String RELEASED_PAGES =
-            """
+    private static final String RELEASED_PAGES = """
             architecture capacity comparison compatibility configuration consistent-reads console contract deployment
             discovery getting-started glossary history limitations locks lra managed-platforms metrics mysql
             old-releases operations performance postgresql problems protocol rules runbook scaling security testing
             upgrading""";
 
     /** The headings of the runbook that released alerts link to. Only add to this list. */
-    private static final String RELEASED_ALERTS =
-            """
+    private static final String RELEASED_ALERTS = """
             a-clock-is-wrong a-lock-is-held-too-long a-node-is-down a-node-lags-behind a-participant-is-out-of-reach
             a-prepared-transaction-is-old a-saga-is-abandoned a-saga-is-blocked a-table-is-not-purged
             a-transaction-does-not-end an-lra-is-blocked-or-has-failed log-time-is-ahead memory-runs-short
@@ -159,11 +157,11 @@ class LinksTest {
     }
 
     private Optional<String> served(String name) {
-        return servedPages.computeIfAbsent(name, _ -> node.page(name).map(DocsRenderer.Page::body));
+        return servedPages.computeIfAbsent(name, unused -> node.page(name).map(DocsRenderer.Page::body));
     }
 
     private String rendered(Path page) {
-        return renderedFiles.computeIfAbsent(page, _ -> HtmlRenderer.builder()
+        return renderedFiles.computeIfAbsent(page, unused -> HtmlRenderer.builder()
                 .extensions(EXTENSIONS)
                 .build()
                 .render(Parser.builder().extensions(EXTENSIONS).build().parse(read(page))));
