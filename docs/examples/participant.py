@@ -1,27 +1,57 @@
 #!/usr/bin/env python3
 """A participant in plain Python: a warehouse whose stock changes only if the whole transaction commits.
 
-    python3 participant.py NAME PORT DATABASE-FILE [COORDINATOR-URL]
+    TRANSACTION_SECRET=... python3 participant.py NAME PORT DATABASE-FILE [COORDINATOR-URL]
 
-It implements the contract's callbacks (prepare, commit, abort), stores its branches in an SQLite file, and queries
-the coordinator about prepared branches that have received no decision. Standard library only.
+It accepts calls that are signed with the services' secret, implements the contract's callbacks (prepare, commit, abort),
+stores its branches in an SQLite file, and queries the coordinator about branches that have received no decision.
+It supports neither tickets, sagas nor tokens, so it listens only on loopback. Standard library only.
 """
-import json, re, sqlite3, sys, threading, time, urllib.request
+import hmac, json, os, re, secrets, sqlite3, sys, threading, time, urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 NAME, PORT, FILE = sys.argv[1], int(sys.argv[2]), sys.argv[3]
 COORDINATOR = sys.argv[4] if len(sys.argv) > 4 else "http://127.0.0.1:8700"
-TIMEOUT = 30  # seconds after which a prepared branch counts as expired
+SECRET = os.environ.get("TRANSACTION_SECRET") or sys.exit("Set TRANSACTION_SECRET to the secret of the calling services.")
+CLUSTER = "concordat"  # the coordinators' concordat.cluster-id
+INSTANCE = str(PORT)  # may stay the same after a restart, because held branches are in the file too
+SIGNED = "branch cluster cut held-by origin prepare rules saga-timeout sent snapshots steps timeout".split()
 
 database = sqlite3.connect(FILE, check_same_thread=False, isolation_level=None)
 database.execute("PRAGMA synchronous = FULL")
 database.execute("CREATE TABLE IF NOT EXISTS stock (items INTEGER CHECK (items >= 0))")
 database.execute("""CREATE TABLE IF NOT EXISTS branch (
-    id TEXT, branch TEXT, items INTEGER, state TEXT, since REAL, PRIMARY KEY (id, branch))""")
-database.execute("CREATE TABLE IF NOT EXISTS call (id TEXT, call TEXT, branch TEXT, PRIMARY KEY (id, call))")
+    id TEXT, branch TEXT, items INTEGER, state TEXT, deadline REAL, PRIMARY KEY (id, branch))""")
+database.execute("CREATE TABLE IF NOT EXISTS call (id TEXT, call TEXT, branch TEXT, receipt TEXT, PRIMARY KEY (id, call))")
 if not database.execute("SELECT 1 FROM stock").fetchone():
     database.execute("INSERT INTO stock VALUES (10)")
 one_at_a_time = threading.Lock()
+
+
+class Problem(Exception):
+    """A failed call, which leaves nothing. `abort` is the reason for which its caller must abort."""
+
+    def __init__(self, status, slug, detail, abort=None):
+        self.status, self.body = status, {"type": "urn:concordat:problem:" + slug, "status": status, "detail": detail}
+        self.headers = {"Concordat-Branches": "", **({"Concordat-Abort": f'"{abort}"'} if abort else {})}
+
+
+def read_context(header):
+    """Returns the transaction and the parameters of a Concordat-Transaction header with a valid signature."""
+    transaction = header.split(";")[0].strip()
+    values = dict(re.findall(r';\s*([a-z-]+)=("(?:[^"\\]|\\.)*"|[^;\s]+)', header))
+    canonical = {name: value if re.match(r'["\d]', value) else f'"{value}"' for name, value in values.items()}
+    message = f"concordat-transaction:{transaction}" + "".join(f";{n}={canonical[n]}" for n in SIGNED if n in canonical)
+    context = {name: value.strip('"') for name, value in values.items()}
+    expected = hmac.new(SECRET.encode(), message.encode(), "sha256").hexdigest()
+    if not (hmac.compare_digest(expected.encode(), context.get("signature", "").encode())
+            and abs(time.time() - int(context.get("sent", 0))) <= 300):
+        raise Problem(403, "invalid-signature", "The signature is missing, wrong or too old.", "invalid-signature")
+    if "timeout" not in context or "branch" not in context:
+        raise Problem(400, "invalid-request", "The header needs a branch and a timeout. Sagas are not supported.")
+    if context.get("cluster", CLUSTER) != CLUSTER:
+        raise Problem(409, "unknown-cluster", f"This service uses only the cluster {CLUSTER}.")
+    return transaction.strip('"'), context
 
 
 def state_of(key):
@@ -30,47 +60,57 @@ def state_of(key):
 
 
 def remember(key, state):
-    database.execute(
-        "INSERT INTO branch VALUES (?, ?, 0, ?, ?) ON CONFLICT DO UPDATE SET state = excluded.state, since = excluded.since",
-        (*key, state, time.time()))
+    database.execute("INSERT INTO branch VALUES (?, ?, 0, ?, 0) ON CONFLICT DO UPDATE SET state = excluded.state", (*key, state))
 
 
-def work(key, items):
-    """The business call: reserves items for this branch. Late work of an aborted branch is rejected."""
+def available(transaction):
+    """The items that are neither promised to a prepared branch nor reserved by this transaction's earlier calls."""
+    return database.execute("""SELECT (SELECT items FROM stock) - coalesce(sum(items), 0) FROM branch
+        WHERE state = 'prepared' OR (state = 'working' AND id = ?)""", (transaction,)).fetchone()[0]
+
+
+def work(key, items, context):
+    """The business call: reserves items in this branch."""
+    if not 0 <= items <= available(key[0]):
+        raise Problem(409, "out-of-stock", f"{NAME} has {available(key[0])} items left.")
+    database.execute("INSERT INTO branch VALUES (?, ?, ?, 'working', ?) ON CONFLICT DO UPDATE SET items = items + excluded.items",
+                     (*key, items, time.time() + int(context["timeout"]) / 1000))
+
+
+def reserve_and_prepare(transaction, context, items):
+    """Handles a call with early prepare: it has a branch of its own, and the response carries the vote."""
+    key = (transaction, context["branch"])
     if state_of(key)[0]:
-        return False
-    database.execute("INSERT INTO branch VALUES (?, ?, ?, 'working', ?)", (*key, items, time.time()))
-    return True
+        return None  # a duplicate, or late work of an aborted branch
+    work(key, items, context)
+    return {"Concordat-Branches": f'"{key[1]}";participant="{NAME}";vote={prepare(key)["result"]}'}
 
 
-def go_on(transaction, call, items):
-    """Handles a call with prepare=on-request, which continues the transaction's open branch. Returns the branch id."""
-    twice = database.execute("SELECT branch FROM call WHERE id = ? AND call = ?", (transaction, call)).fetchone()
-    if twice:
-        remember((transaction, twice[0]), "aborted")  # duplicate call: it is unknown which response the caller received
+def reserve_and_hold(transaction, context, items):
+    """Handles a call with prepare=on-request, which continues the transaction's open branch."""
+    call = context["branch"]
+    first = database.execute("SELECT branch FROM branch WHERE id = ?", (transaction,)).fetchone()
+    key = (transaction, first[0] if first else call)
+    if state_of(key)[0] not in (None, "working"):
+        return None  # too late: the vote never changes
+    if database.execute("SELECT 1 FROM call WHERE id = ? AND call = ?", (transaction, call)).fetchone():
+        remember(key, "aborted")  # a duplicate: it is unknown which response the caller received
         return None
-    began = database.execute("SELECT branch, state FROM branch WHERE id = ?", (transaction,)).fetchone()
-    if began and began[1] != "working":
-        return None  # already voted or aborted: this call is too late
-    branch = began[0] if began else call
-    if not began:
-        work((transaction, branch), 0)
-    database.execute("UPDATE branch SET items = items + ? WHERE id = ? AND branch = ?", (items, transaction, branch))
-    database.execute("INSERT INTO call VALUES (?, ?, ?)", (transaction, call, branch))
-    return branch
+    work(key, items, context)
+    receipt = secrets.token_hex(8)
+    database.execute("INSERT INTO call VALUES (?, ?, ?, ?)", (transaction, call, key[1], receipt))
+    return {"Concordat-Branches": f'"{key[1]}";participant="{NAME}";instance="{INSTANCE}"',
+            "Concordat-Receipts": f'"{key[1]}";sum="{receipt}";call="{call}"'}
 
 
 def prepare(key):
-    state, items = state_of(key)
-    if state in ("prepared", "committed"):
-        return "prepared"  # a repeated request gets the same vote
-    promised = database.execute("SELECT coalesce(sum(items), 0) FROM branch WHERE state = 'prepared'").fetchone()[0]
-    enough = database.execute("SELECT items FROM stock").fetchone()[0] >= promised + items
-    if state == "working" and enough:
+    if state_of(key)[0] == "working" and available(key[0]) >= 0:
         remember(key, "prepared")
-        return "prepared"
-    remember(key, "aborted")  # also for an unknown branch, so that late work is rejected
-    return "refused"
+    if state_of(key)[0] not in ("prepared", "committed"):
+        remember(key, "aborted")  # also for an unknown branch, so that late work is rejected
+        return {"result": "refused"}
+    receipts = database.execute("SELECT receipt FROM call WHERE id = ? AND branch = ?", key)
+    return {"result": "prepared", "detail": f"receipts={sum(int(row[0], 16) for row in receipts) % 2**64:016x}"}
 
 
 def commit(key):
@@ -78,14 +118,14 @@ def commit(key):
     if state == "prepared":
         database.execute("UPDATE stock SET items = items - ?", (items,))
         remember(key, "committed")
-    return "done" if state in ("prepared", "committed") else "hazard"
+    return {"result": "done" if state in ("prepared", "committed") else "hazard"}
 
 
 def abort(key):
     if state_of(key)[0] == "committed":
-        return "retry"  # only possible after a protocol violation; keep it visible at the coordinator
+        return {"result": "retry"}  # only possible after a protocol violation; keep it visible at the coordinator
     remember(key, "aborted")
-    return "done"
+    return {"result": "done"}
 
 
 CALLBACKS = {"/prepare": prepare, "/commit": commit, "/abort": abort}
@@ -103,48 +143,72 @@ def atomically(step, *arguments):
             raise
 
 
+def execute(step, order):
+    """Returns the results of an order. `instance` is on the order: only the holder may prepare a held branch."""
+    if order["coordinator"] != CLUSTER:
+        raise Problem(409, "foreign-cluster", f"This service accepts orders only from the cluster {CLUSTER}.")
+    elsewhere = step is prepare and order.get("instance", INSTANCE) != INSTANCE
+    return [{**one, **({"result": "refused"} if elsewhere else atomically(step, (one["transaction"], one["branch"])))}
+            for one in order["branches"]]
+
+
+def confirmation(context):
+    """The single-transaction rules hold here: every write joins, later calls see it, and a failed call leaves nothing."""
+    rules = {"Concordat-Rules": "single-transaction"} if context.get("rules") == "single-transaction" else {}
+    return {"Vary": "Concordat-Transaction", "Concordat-Branches": "", **rules}
+
+
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
     def do_POST(self):
-        body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "{}")
-        if self.path in CALLBACKS:
-            step = CALLBACKS[self.path]
-            self.answer(200, {"results": [
-                {**call, "result": atomically(step, (call["transaction"], call["branch"]))}
-                for call in body["branches"]]})
-        elif self.path == "/reserve" and "Concordat-Transaction" in self.headers:
-            self.reserve(self.headers["Concordat-Transaction"], body["items"])
-        elif self.path == "/reserve":
-            ok = atomically(work, (body["transaction"], body["branch"]), body["items"])
-            self.answer(200 if ok else 409, {"reserved": ok})
-        else:
-            self.answer(404, {})
-
-    def reserve(self, header, items):
-        """Handles a call with a transaction header. The response header names the branch to list in the commit."""
-        transaction, branch = re.match(r'\s*"([^"]+)".*;\s*branch="([^"]+)"', header).groups()
-        if re.search(r';\s*prepare="?on-request', header):
-            held = atomically(go_on, transaction, branch, items)
-            item = held and f'"{held}";participant="{NAME}";instance="{PORT}"'
-        else:
-            ok = atomically(work, (transaction, branch), items)
-            vote = atomically(prepare, (transaction, branch)) if ok else "refused"
-            item = vote == "prepared" and f'"{branch}";participant="{NAME}";vote=prepared'
-        self.answer(200 if item else 409, {"reserved": bool(item)}, {"Concordat-Branches": item or ""})
+        self.serve(self.post)
 
     def do_GET(self):
-        with one_at_a_time:
-            items = database.execute("SELECT items FROM stock").fetchone()[0]
-            waiting = database.execute("SELECT count(*) FROM branch WHERE state = 'prepared'").fetchone()[0]
-        self.answer(200, {"participant": NAME, "items": items, "inDoubt": waiting})
+        self.serve(self.get)
 
-    def answer(self, status, content, headers={}):
+    def post(self):
+        body = json.loads(self.read_body() or "{}")
+        if self.path in CALLBACKS:
+            return {"results": execute(CALLBACKS[self.path], body)}, {}
+        if self.path != "/reserve":
+            raise Problem(404, "not-found", "Send POST /reserve.")
+        if "Concordat-Transaction" not in self.headers:
+            raise Problem(400, "invalid-request", "A reservation needs a Concordat-Transaction header.", "unlisted-host")
+        transaction, context = read_context(self.headers["Concordat-Transaction"])
+        reserve = reserve_and_hold if context.get("prepare") == "on-request" else reserve_and_prepare
+        headers = atomically(reserve, transaction, context, body["items"])
+        if not headers:
+            raise Problem(409, "branch-refused", "This call is a duplicate, or its branch has already voted.")
+        return {"reserved": body["items"]}, {**confirmation(context), **headers}
+
+    def get(self):
+        header = self.headers.get("Concordat-Transaction")
+        transaction, context = read_context(header) if header else (None, {})
+        with one_at_a_time:
+            items, waiting = database.execute("""SELECT
+                (SELECT items FROM stock) - (SELECT coalesce(sum(items), 0) FROM branch WHERE state = 'working' AND id = ?),
+                (SELECT count(*) FROM branch WHERE state = 'prepared')""", (transaction,)).fetchone()
+        return {"participant": NAME, "items": items, "inDoubt": waiting}, confirmation(context) if header else {}
+
+    def read_body(self):
+        """Java's HTTP clients often send a body in chunks."""
+        if self.headers.get("Transfer-Encoding") != "chunked":
+            return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        body = b""
+        while size := int(self.rfile.readline(), 16):
+            body += self.rfile.read(size + 2)[:size]
+        self.rfile.readline()
+        return body
+
+    def serve(self, handle):
+        try:
+            status, media_type, (content, headers) = 200, "application/json", handle()
+        except Problem as problem:
+            status, media_type, content, headers = problem.status, "application/problem+json", problem.body, problem.headers
         data = json.dumps(content).encode()
         self.send_response(status)
-        self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(data)))
-        for name, value in headers.items():
+        for name, value in {"Content-Type": media_type, "Content-Length": len(data), **headers}.items():
             self.send_header(name, value)
         self.end_headers()
         self.wfile.write(data)
@@ -153,23 +217,21 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
 
-def call(method, path, body):
-    request = urllib.request.Request(COORDINATOR + path, json.dumps(body).encode(),
-                                     {"Content-Type": "application/json"}, method=method)
-    return json.load(urllib.request.urlopen(request, timeout=5))
+def request(method, path, body):
+    sent = urllib.request.Request(COORDINATOR + path, json.dumps(body).encode(), {"Content-Type": "application/json"}, method=method)
+    return json.load(urllib.request.urlopen(sent, timeout=5))
 
 
 def keep_in_touch():
-    """Renews the lease, and queries the outcome of in-doubt branches, so that they end even without a callback."""
+    """Renews the lease, and queries the outcome of open branches, so that they end even without a callback."""
     while True:
         try:
-            call("PUT", f"/v1/participants/{NAME}/instances/{PORT}", {"url": f"http://127.0.0.1:{PORT}"})
+            request("PUT", f"/v1/participants/{NAME}/instances/{INSTANCE}", {"url": f"http://127.0.0.1:{PORT}"})
             with one_at_a_time:
-                rows = database.execute("SELECT id, branch, since FROM branch WHERE state = 'prepared'").fetchall()
+                rows = database.execute("SELECT id, branch, deadline FROM branch WHERE state IN ('working', 'prepared')").fetchall()
             if rows:
-                inquiries = [{"transaction": t, "branch": b, "expired": time.time() - s > TIMEOUT, "participant": NAME}
-                             for t, b, s in rows]
-                for found in call("POST", "/v1/outcomes", {"inquiries": inquiries[:1000]})["outcomes"]:
+                inquiries = [{"transaction": t, "branch": b, "expired": time.time() > d, "participant": NAME} for t, b, d in rows]
+                for found in request("POST", "/v1/outcomes", {"inquiries": inquiries[:1000]})["outcomes"]:
                     if found["outcome"] != "pending":
                         step = commit if found["outcome"] == "commit" else abort
                         atomically(step, (found["transaction"], found["branch"]))
