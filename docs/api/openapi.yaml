@@ -1361,6 +1361,34 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/transactions/{id}/unlisted:
+    get:
+      tags:
+      - Transactions
+      summary: List the branches that were rolled back because the commit omitted
+        them
+      description: "A branch appears once its participant has inquired about it. The\
+        \ nodes keep the last 10,000 in memory, so an empty list proves nothing."
+      operationId: unlisted
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      responses:
+        "200":
+          description: the known branches
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/UnlistedList"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/undecided:
     get:
       tags:
@@ -2224,6 +2252,22 @@ components:
             $ref: "#/components/schemas/TransactionView"
         next:
           type: string
+    UnlistedBranch:
+      type: object
+      properties:
+        transaction:
+          type: string
+        branch:
+          type: string
+        participant:
+          type: string
+    UnlistedList:
+      type: object
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnlistedBranch"
     RunningSagas:
       type: object
       properties:

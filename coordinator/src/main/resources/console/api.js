@@ -70,6 +70,7 @@ export const locks = after => get(query('/v1/locks', { after }))
 export const deadlocks = async () => (await get('/v1/deadlocks')).items
 export const cluster = () => get('/v1/cluster')
 export const undecided = async () => (await get('/v1/undecided')).items
+export const unlisted = async id => (await get(`${at(id)}/unlisted`)).items
 export const abort = id => post(`${at(id)}/abort`, { reason: 'aborted from the console' })
 export const retry = id => post(`${at(id)}/retry`)
 export const resolve = (id, branch, outcome, reason) =>

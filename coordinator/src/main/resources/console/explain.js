@@ -136,6 +136,25 @@ export function recorded({ event, detail }) {
   return branch && { branch, outcome, who, reason }
 }
 
+/** Explains the branches that a commit is known to have omitted. */
+export function explainUnlisted(unlisted) {
+  const names = unlisted.map(({ branch, participant }) => `branch ${branch}${participant ? ` of ${participant}` : ''}`)
+  return {
+    tone: 'warning',
+    headline: `It is committed without ${list(names)}, which ${names.length > 1 ? 'were' : 'was'} rolled back.`,
+    meaning: 'A commit contains only the branches that it lists. Unless the call failed or was retried, its write is lost.',
+    next: 'If a write is lost, repair the data, and make the initiator list every branch of each Concordat-Branches header.',
+    act: false,
+  }
+}
+
+function committed(transaction) {
+  if (transaction.branches.some(branch => isToBeCancelled(transaction, branch))) {
+    return 'It is committed. Its steps without a vote are cancelled.'
+  }
+  return transaction.branches.length ? 'It is committed, with every branch that its commit listed.' : 'It is committed, and its commit listed no branch.'
+}
+
 function ended(transaction) {
   const records = transaction.timeline.map(recorded).filter(Boolean)
   const told = records.map(({ branch, outcome, who, reason }) => `Branch ${branch} was recorded as ${outcome} by ${who}: ${reason}`).join('. ')
@@ -148,9 +167,8 @@ function ended(transaction) {
       act: false,
     }
   }
-  const hasCancelledSteps = transaction.branches.some(branch => isToBeCancelled(transaction, branch))
   const ending = transaction.status === 'committed'
-    ? quiet(hasCancelledSteps ? 'It is committed. Its steps without a vote are cancelled.' : 'It is committed everywhere.', 'Nothing to do.')
+    ? quiet(committed(transaction), 'Nothing to do.')
     : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, `Nothing to do here: ${transaction.saga ? 'its steps are cancelled' : 'none of its work took effect'}. Its initiator can do the work again.${transaction.saga ? '' : ' An instance that is frozen or unreachable may still hold its locks.'}`)
   const words = transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
   return { ...ending, meaning: [words && `Detail: “${words}”.`, told].filter(Boolean).join(' ') }

@@ -31,10 +31,13 @@ export function duration(millis) {
   return `${Math.floor(ms / DAY)} d${hours ? ` ${hours} h` : ''}`
 }
 
-/** The time since an instant, in whole seconds or larger units, because tenths would flicker. */
+/** A duration in whole seconds or larger units, because tenths would flicker. */
+const whole = ms => duration(Math.floor(ms / SECOND) * SECOND).replace('.0', '')
+
+/** The time since an instant. */
 export function age(instant) {
   const ms = now() - Date.parse(instant)
-  return ms < SECOND ? 'now' : duration(ms < MINUTE ? Math.floor(ms / SECOND) * SECOND : ms).replace('.0', '')
+  return ms < SECOND ? 'now' : whole(ms)
 }
 
 const TIME = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
@@ -59,6 +62,13 @@ export const since = instant =>
 /** "14:03:07", and how long ago that is. */
 export const at = instant =>
   html`<time datetime=${instant} title=${instant}>${local(instant)}</time> <span class="muted">${ago(instant)}</span>`
+
+/** Like `at`, for an instant that may be ahead: "14:03:07", and "in 1 min". */
+export function due(instant) {
+  const ms = Date.parse(instant) - now()
+  return ms < SECOND ? at(instant)
+    : html`<time datetime=${instant} title=${instant}>${local(instant)}</time> <span class="muted">in ${whole(ms)}</span>`
+}
 
 const WHOLE = new Intl.NumberFormat()
 export const count = number => WHOLE.format(number)

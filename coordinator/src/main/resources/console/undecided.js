@@ -17,7 +17,7 @@ const command = one => html`<code>java -jar concordat-coordinator.jar ${one.stat
 
 const COLUMNS = [
   { title: 'Transaction', cell: one => html`<code>${one.transaction}</code>` },
-  { title: 'Method', kind: 'name', cell: one => one.name ?? '–' },
+  { title: 'Name', kind: 'name', cell: one => one.name ?? '–' },
   { title: 'Service', kind: 'name', cell: one => one.initiator ?? '–' },
   { title: 'Began', cell: one => ago(one.createdAt) },
   { title: 'Held at', kind: 'name', cell: heldAt },

@@ -3,8 +3,8 @@
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
 import { live, now, viewer } from '../live.js'
-import { explain, isOpen, isStep, progress, resolvable } from '../explain.js'
-import { at, duration, local, since } from '../format.js'
+import { explain, explainUnlisted, isOpen, isStep, progress, resolvable } from '../explain.js'
+import { at, due, duration, local, since } from '../format.js'
 import { failure, forOperators, icon, loading, onlyOperators, state, status, table, toast } from '../ui.js'
 import { resolveButton, retryButton } from '../actions.js'
 import { eventInWords, timeline } from '../timeline.js'
@@ -38,6 +38,7 @@ export default ({ paint, argument: id }) => {
   let problem = null
   let participants
   let open = []
+  let unlisted = []
 
   const columns = () => [
     { title: 'Branch', cell: branch => html`<code>${branch.branch}</code>` },
@@ -70,10 +71,16 @@ export default ({ paint, argument: id }) => {
       <span class="hint">${allowed ? `Only if ${branch.participant} ${isStep(branch) ? 'can never complete this step' : 'will never come back'}: otherwise it completes branch ${branch.branch} itself.` : why}</span></p>`
   }
 
-  function matter() {
-    const { tone, headline, meaning, next: step, act } = explain(shown, now())
+  /** "Nothing to do" would contradict a warning about open or omitted branches. */
+  function matters() {
+    const diagnosis = explain(shown, now())
+    return html`${unlisted.length ? matter('Omitted branches', explainUnlisted(unlisted)) : nothing}
+      ${diagnosis.tone === 'calm' && open.length + unlisted.length ? nothing : matter('Diagnosis', diagnosis)}`
+  }
+
+  function matter(label, { tone, headline, meaning, next: step, act }) {
     return html`
-      <section class="matter ${tone}" aria-label="Diagnosis">
+      <section class="matter ${tone}" aria-label=${label}>
         ${icon(TONES[tone])}
         <div>
           <h2>${headline}</h2>
@@ -97,6 +104,7 @@ export default ({ paint, argument: id }) => {
     }
     const mayBeOpen = problem ? problem.slug === 'transaction-unknown' : shown.status === 'active'
     open = mayBeOpen ? (await api.undecided().catch(() => open)).filter(one => one.transaction === id) : []
+    unlisted = shown?.decision === 'commit' ? await api.unlisted(id).catch(() => unlisted) : []
     paint()
   }
 
@@ -112,8 +120,8 @@ export default ({ paint, argument: id }) => {
   return {
     title: () => shown?.name ?? 'Transaction',
     poll,
-    /** Polls rarely after completion, because a completed transaction no longer changes. */
-    get every() { return shown?.completedAt ? 60_000 : 2_000 },
+    /** Polls rarely once the branches that a commit omitted have had time to inquire. */
+    get every() { return Date.parse(shown?.completedAt) + 60_000 < now() ? 60_000 : 2_000 },
     view: () => html`
       <p class="path"><a href="/console/transactions">Transactions</a></p>
       <h1>${shown?.name ?? 'Transaction'} ${shown ? status(shown) : nothing}</h1>
@@ -127,18 +135,18 @@ export default ({ paint, argument: id }) => {
     return html`
       ${shown.fromHistory ? html`<p class="muted">From the history.</p>` : nothing}
       ${shown.summary ? html`<p class="muted">It completed a while ago: only a summary is kept, without most of its timeline.</p>` : nothing}
-      ${matter()}
+      ${matters()}
       <dl class="facts">
         ${fact('Created', at(shown.createdAt))}
         ${fact(shown.turn?.state === 'suspended' ? 'Suspended' : 'Running since', shown.turn && at(shown.turn.since))}
         ${fact('Decided', shown.decidedAt && html`to ${shown.decision}, ${at(shown.decidedAt)}`)}
         ${fact('Ended', shown.completedAt && at(shown.completedAt))}
         ${fact('Took', shown.completedAt ? duration(Date.parse(shown.completedAt) - Date.parse(shown.createdAt)) : html`${since(shown.createdAt)} so far`)}
-        ${fact('Deadline', !shown.decision && shown.deadline && at(shown.deadline))}
+        ${fact('Deadline', !shown.decision && shown.deadline && due(shown.deadline))}
       </dl>
       ${shown.saga ? steps() : nothing}
       <h2>Branches</h2>
-      ${shown.branches.length ? table('Branches', columns(), shown.branches, branch => branch.branch) : html`<p class="none">No participant has joined.</p>`}
+      ${shown.branches.length ? table('Branches', columns(), shown.branches, branch => branch.branch) : html`<p class="none">${shown.decision ? 'Its decision lists no branch.' : 'None is enlisted yet. A commit can still list branches that services hold.'}</p>`}
       ${shown.decision ? forOperators(shown.branches.filter(branch => isOpen(branch) && !branch.waitsFor && branch.state !== 'hazard').map(byHand)) : nothing}
       ${errors().map(branch => html`<p class="evidence"><span class="muted">Last error of ${branch.participant}, branch ${branch.branch}</span> <samp>${branch.lastError}</samp></p>`)}
       <h2>Timeline</h2>

@@ -123,7 +123,8 @@ class ArchitectureTest {
                             "dispatch",
                             "deadline",
                             "history",
-                            "log.raft")),
+                            "log.raft",
+                            "config")),
             Map.entry("health", List.of("lra", "config", "log.raft", "observability", "runtime")),
             Map.entry("tls", List.of("config")),
             Map.entry(

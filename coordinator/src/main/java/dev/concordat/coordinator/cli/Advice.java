@@ -46,10 +46,13 @@ final class Advice {
         }
         return view.branches().stream().anyMatch(branch -> Steps.isToBeCancelled(view, branch))
                 ? "It is committed. Its steps without a vote are cancelled."
-                : "It is committed everywhere.";
+                : view.branches().isEmpty()
+                        ? "It is committed, and its commit listed no branch."
+                        : "It is committed, with every branch that its commit listed.";
     }
 
-    static List<NextStep> of(TransactionView view, Instant now) {
+    /** Returns the next steps. {@code hasUnlisted} means that the commit is known to have omitted a branch. */
+    static List<NextStep> of(TransactionView view, boolean hasUnlisted, Instant now) {
         if (view.status().equals("active")) {
             return List.of(ofActive(view, now));
         }
@@ -66,6 +69,11 @@ final class Advice {
                         Steps.isToBeCancelled(view, branch) && isRejected(branch)
                                 ? ofFailedCancel(view.transaction(), branch)
                                 : ofUndelivered(view.transaction(), branch)));
+        if (hasUnlisted) {
+            steps.add(NextStep.of("Nothing about a rolled back branch whose call failed or was retried. Otherwise its"
+                    + " write is lost: repair the data, and make the initiator list every branch of each"
+                    + " Concordat-Branches header."));
+        }
         if (steps.isEmpty()
                 && view.status().equals("aborted")
                 && view.branches().stream().anyMatch(branch -> branch.instance() != null)) {

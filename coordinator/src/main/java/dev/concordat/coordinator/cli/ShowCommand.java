@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.UndecidedTransactions.BranchRef;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorResponse;
@@ -49,9 +50,27 @@ final class ShowCommand implements ShellCommand {
         Optional<UndecidedTransactions.Transaction> open = view.status().equals("active")
                 ? UndecidedTransactions.find(session.coordinators(), TransactionId.parse(view.transaction()))
                 : Optional.empty();
-        return TransactionText.of(view, session.now(), session.invocation())
+        return TransactionText.of(view, unlisted(session, view), session.now(), session.invocation())
                 + open.map(found -> "\nIt is open: " + found.describe(session.now()) + ".\n")
                         .orElse("");
+    }
+
+    /** Returns none if the request fails, as at an older node or with a client's token: the rest is still worth showing. */
+    private static List<BranchRef> unlisted(Session session, TransactionView view) {
+        if (!"commit".equals(view.decision())) {
+            return List.of();
+        }
+        try {
+            return session.coordinators()
+                    .get("v1/transactions/" + TransactionId.parse(view.transaction()) + "/unlisted", "items")
+                    .body()
+                    .path("items")
+                    .valueStream()
+                    .map(BranchRef::of)
+                    .toList();
+        } catch (ClientFailure unavailable) {
+            return List.of();
+        }
     }
 
     /** Several clusters have a record only of an abort because of a branch under the wrong cluster. The JSON output is the first. */

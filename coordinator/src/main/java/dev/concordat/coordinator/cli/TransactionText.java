@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.UndecidedTransactions.BranchRef;
 import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Paragraph;
@@ -18,11 +19,19 @@ final class TransactionText {
     private TransactionText() {}
 
     static String of(TransactionView view, Instant now, Invocation invocation) {
+        return of(view, List.of(), now, invocation);
+    }
+
+    /** Also names the branches that the commit is known to have omitted. */
+    static String of(TransactionView view, List<BranchRef> unlisted, Instant now, Invocation invocation) {
         StringBuilder text = new StringBuilder((view.saga() == null ? "transaction " : "saga ") + view.transaction()
                 + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
                 + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
                 + (view.reason() == null ? "" : ", " + view.reason())
                 + "\n" + Advice.describeState(view) + "\n");
+        unlisted.forEach(
+                branch -> text.append(Printable.of("Branch " + branch.branch() + " of " + branch.participant()))
+                        .append(" was rolled back, because the commit omitted it.\n"));
         text.append("begun ").append(relativeTime(view.createdAt(), now));
         if (view.decidedAt() != null) {
             text.append(", decided ").append(relativeTime(view.decidedAt(), now));
@@ -37,7 +46,7 @@ final class TransactionText {
                         .append(Paragraph.of("Branch " + branch.branch() + ", last error: " + branch.lastError(), "")));
         return text.append("\n")
                 .append(timeline(view, now))
-                .append(NextStep.formatAll(Advice.of(view, now), invocation))
+                .append(NextStep.formatAll(Advice.of(view, !unlisted.isEmpty(), now), invocation))
                 .toString();
     }
 

@@ -86,7 +86,14 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
         }
     }
 
-    record BranchRef(String branch, String participant) {}
+    record BranchRef(String branch, String participant) {
+
+        static BranchRef of(JsonNode branch) {
+            return new BranchRef(
+                    branch.path("branch").asString(""),
+                    branch.path("participant").asString("unnamed"));
+        }
+    }
 
     static UndecidedTransactions read(ClusterClient clusterClient, ClusterReading cluster) {
         SortedMap<String, Transaction> byId = new TreeMap<>();
@@ -124,12 +131,7 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                 id.value(),
                 item.path("status").asString(""),
                 id.createdAt(),
-                item.path("branches")
-                        .valueStream()
-                        .map(branch -> new BranchRef(
-                                branch.path("branch").asString(""),
-                                branch.path("participant").asString("unnamed")))
-                        .toList(),
+                item.path("branches").valueStream().map(BranchRef::of).toList(),
                 item.path("initiator").stringValue(null),
                 item.path("name").stringValue(null),
                 item.path("holders").valueStream().map(JsonNode::asString).toList());

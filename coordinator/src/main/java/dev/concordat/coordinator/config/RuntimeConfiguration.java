@@ -4,6 +4,8 @@ import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
@@ -20,6 +22,7 @@ import dev.concordat.coordinator.runtime.PollMode;
 import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.SagaLimits;
+import dev.concordat.coordinator.runtime.SharedUnlistedBranches;
 import dev.concordat.coordinator.runtime.TransactionAdmission;
 import dev.concordat.coordinator.runtime.UndecidedBranches;
 import dev.concordat.coordinator.runtime.UnlistedBranches;
@@ -135,6 +138,17 @@ class RuntimeConfiguration {
     @Bean
     UnlistedBranches unlistedBranches(Coordinator coordinator) {
         return coordinator.unlisted();
+    }
+
+    @Bean
+    SharedUnlistedBranches sharedUnlistedBranches(
+            UnlistedBranches local, ReplicatedLog log, SharedRelay relay, AppliedFeed feed) {
+        return new SharedUnlistedBranches(local, log, relay.of(SharedRelay.Topic.UNLISTED), feed::isLeader);
+    }
+
+    @Bean(destroyMethod = "close")
+    Loop unlistedBranchSender(SharedUnlistedBranches shared) {
+        return Loop.every(Duration.ofSeconds(1), "unlisted-branches", shared::sendToLeader);
     }
 
     @Bean

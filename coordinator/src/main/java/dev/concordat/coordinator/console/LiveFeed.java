@@ -89,8 +89,8 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         CoordinatorState state = log.applied();
         Instant now = clock.instant();
         InFlightSummary summary = summarize(state, now);
-        String statusJson = mapper.writeValueAsString(
-                NodeStatus.of(now, status, summary, state.table().size(), secondStats));
+        String statusJson = mapper.writeValueAsString(NodeStatus.of(
+                now, status, summary, undecided.countUnlogged(), state.table().size(), secondStats));
         String stuck = mapper.writeValueAsString(new StuckEvent(summary.stuck(), undecided.list(UNDECIDED_SHOWN)));
         synchronized (this) {
             latest = latest.next(statusJson, stuck);

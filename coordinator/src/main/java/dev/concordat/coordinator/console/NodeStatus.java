@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param at this node's time, so that a browser with a wrong clock still shows correct ages
  * @param leader the leader known to this node, if any
  * @param role this node's role
+ * @param active the undecided transactions, including those that only their services have reported
  * @param remembered the number of transactions in the state, including finished ones
  * @param second the statistics of the last second
  */
@@ -26,13 +27,18 @@ record NodeStatus(
         SecondStats second) {
 
     static NodeStatus of(
-            Instant now, LogStatus status, InFlightSummary inFlightSummary, int remembered, SecondStats second) {
+            Instant now,
+            LogStatus status,
+            InFlightSummary inFlightSummary,
+            int unlogged,
+            int remembered,
+            SecondStats second) {
         return new NodeStatus(
                 now,
                 status.node(),
                 status.leader(),
                 status.role().name().toLowerCase(Locale.ROOT),
-                inFlightSummary.active(),
+                inFlightSummary.active() + unlogged,
                 inFlightSummary.committing(),
                 inFlightSummary.aborting(),
                 remembered,

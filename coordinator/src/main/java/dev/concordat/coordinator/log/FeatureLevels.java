@@ -29,6 +29,8 @@ public final class FeatureLevels {
     public static final int JOINT_ENTRIES = 4;
     /** The level required to write operations on locks, and the abort of a deadlock's victim. */
     public static final int LOCKS = 6;
+    /** The level from which every leader collects the branches that commits have omitted. */
+    public static final int UNLISTED_BRANCHES = 10;
     /** The level required to write sagas and their steps. */
     public static final int SAGAS = 8;
     /** The level required to suspend and resume sagas. */

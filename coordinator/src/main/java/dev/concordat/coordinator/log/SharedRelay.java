@@ -19,6 +19,7 @@ public final class SharedRelay {
     public enum Topic {
         DEADLOCKS("#deadlocks "),
         CUTS("#cuts "),
+        UNLISTED("#unlisted "),
         /** Must be last. It has no prefix, as in feature level 5. */
         POLLS("");
 

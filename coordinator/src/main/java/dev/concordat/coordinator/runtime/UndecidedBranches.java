@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,7 @@ public final class UndecidedBranches {
      *
      * @param status {@code unknown} (not in the log), {@code active} (begun), or {@code lost} (a restore may have lost its decision)
      * @param initiator the service that began it, if an instance has reported that
-     * @param name its name, which defaults to that of its method, likewise
+     * @param name its name, as reported or as given at the begin. A starter's default is the name of the method
      * @param holders the instances that hold it open, each as {@code participant/instance}
      */
     public record UndecidedTransaction(
@@ -144,6 +145,15 @@ public final class UndecidedBranches {
                         .toList());
     }
 
+    /** Counts the transactions of which the log has no record. */
+    public int countUnlogged() {
+        CoordinatorState applied = state.get();
+        return (int) Stream.concat(current(applied).stream().map(Key::transaction), reported().keySet().stream())
+                .distinct()
+                .filter(id -> applied.table().find(id) == null)
+                .count();
+    }
+
     /** Returns the oldest transaction that a participant inquires about. */
     public Optional<TransactionId> oldestInquired() {
         return current(state.get()).stream().map(Key::transaction).min(Comparator.naturalOrder());
@@ -171,9 +181,11 @@ public final class UndecidedBranches {
         Optional<OpenReport.OpenTransaction> named =
                 reported.stream().filter(open -> open.name() != null).findFirst();
         String absent = applied.isLost(id) ? "lost" : "unknown";
+        GlobalTransaction logged = applied.table().find(id);
+        String nameAtBegin = logged == null ? null : logged.header().name();
         return new UndecidedTransaction(
                 id.value(),
-                applied.table().find(id) == null ? absent : "active",
+                logged == null ? absent : "active",
                 id.createdAt(),
                 keys.stream()
                         .sorted(ORDER)
@@ -184,7 +196,7 @@ public final class UndecidedBranches {
                                         : key.participant().value()))
                         .toList(),
                 named.map(OpenReport.OpenTransaction::initiator).orElse(null),
-                named.map(OpenReport.OpenTransaction::name).orElse(null),
+                named.map(OpenReport.OpenTransaction::name).orElse(nameAtBegin),
                 reported.stream()
                         .flatMap(open -> open.holders().stream())
                         .distinct()

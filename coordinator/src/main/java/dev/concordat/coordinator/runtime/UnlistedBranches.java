@@ -6,25 +6,49 @@ import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.protocol.Decision;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts and logs the inquiries of branches that their committed transaction does not list. Such a branch is the only trace of a
- * request whose response never reached a starter. Failed calls and harmless retries leave them too, so they are no hazard.
- * Thread-safe.
+ * Counts, logs and remembers the branches that their committed transaction does not list, and that are therefore rolled back.
+ * Only their inquiries reveal them. Failed calls and retries leave them too, so they are no hazard.
+ *
+ * <p>The data is in memory, bounded, and for operators only. Thread-safe.
  */
 public final class UnlistedBranches {
+
+    static final int CAPACITY = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(UnlistedBranches.class);
     private static final long INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final int LINES_PER_INTERVAL = 20;
 
+    /** An outcome marker stores nothing, so nothing is rolled back with it. */
+    private static final Pattern MARKER = Pattern.compile(".*\\.00[^.]*");
+
     private final InstantSource clock;
+    private final SequencedSet<UnlistedBranch> known = new LinkedHashSet<>();
     private long count;
+    private long additions;
     private long interval;
     private int lines;
+
+    /** A branch that a commit omitted. The participant is absent if the inquiry did not name it. */
+    public record UnlistedBranch(
+            String transaction, String branch, @Nullable String participant) {}
+
+    /**
+     * The branches that were added after a position, oldest first.
+     *
+     * @param position where to continue
+     */
+    record Batch(List<UnlistedBranch> branches, long position) {}
 
     UnlistedBranches(InstantSource clock) {
         this.clock = clock;
@@ -33,11 +57,12 @@ public final class UnlistedBranches {
     /** Records the inquiries of one request, with a state that is at least as recent as their outcomes. */
     void record(List<BranchInquiry> inquiries, CoordinatorState state) {
         for (BranchInquiry inquiry : inquiries) {
-            if (isUnlisted(inquiry, state) && countAndMayLog()) {
+            if (isUnlisted(inquiry, state) && recordAndMayLog(inquiry)) {
                 LOG.warn(
-                        "A branch is rolled back because its transaction committed without it. That is harmless after a"
-                                + " failed or retried call; otherwise a proxy or HTTP client has dropped the response"
-                                + " of a write, transaction={}, branch={}, participant={}",
+                        "A branch is rolled back because its transaction committed without it. Unless its call failed"
+                                + " or was retried, a write is lost: check that the initiator lists every branch of"
+                                + " each Concordat-Branches header, and that no proxy or HTTP client drops a response,"
+                                + " transaction={}, branch={}, participant={}",
                         inquiry.transaction(),
                         inquiry.branch(),
                         inquiry.participant());
@@ -55,12 +80,45 @@ public final class UnlistedBranches {
                 || (inquiry.participant() != null && !listed.participant().equals(inquiry.participant()));
     }
 
-    private synchronized boolean countAndMayLog() {
+    private synchronized boolean recordAndMayLog(BranchInquiry inquiry) {
         count++;
+        UnlistedBranch branch = new UnlistedBranch(
+                inquiry.transaction().value(), inquiry.branch().value(), Objects.toString(inquiry.participant(), null));
+        if (MARKER.matcher(branch.branch()).matches() || !add(branch)) {
+            return false;
+        }
         long current = clock.millis() / INTERVAL_MILLIS;
         lines = current == interval ? lines + 1 : 1;
         interval = current;
         return lines <= LINES_PER_INTERVAL;
+    }
+
+    /** Remembers a branch, in place of the oldest if necessary, and returns whether it is new. */
+    synchronized boolean add(UnlistedBranch branch) {
+        if (!known.add(branch)) {
+            return false;
+        }
+        additions++;
+        if (known.size() > CAPACITY) {
+            known.removeFirst();
+        }
+        return true;
+    }
+
+    synchronized List<UnlistedBranch> of(String transaction) {
+        return known.stream()
+                .filter(branch -> branch.transaction().equals(transaction))
+                .toList();
+    }
+
+    /** Returns at most {@code limit} branches. The position of the first call is 0. */
+    synchronized Batch after(long position, int limit) {
+        long evicted = additions - known.size();
+        long start = Math.max(position, evicted);
+        return start == additions
+                ? new Batch(List.of(), start)
+                : new Batch(
+                        known.stream().skip(start - evicted).limit(limit).toList(), Math.min(start + limit, additions));
     }
 
     /** Returns the number of such inquiries at this node since its start. */

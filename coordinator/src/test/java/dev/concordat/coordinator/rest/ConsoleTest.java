@@ -209,6 +209,56 @@ class ConsoleTest {
     }
 
     @Test
+    void begunTransactionWithHoldersHasOneDiagnosisItsNameAndItsDeadline() {
+        String begun = call("POST", "/v1/transactions", "{\"name\":\"late order\",\"timeout\":\"150s\"}")
+                .text("transaction");
+        String unlogged = node.newId().value();
+        try (View view = browser.open(OPERATOR, device("desk"))) {
+            Page page = view.page();
+            call("POST", "/v1/undecided", """
+                    {"participant":"stock","instance":"s3","transactions":[
+                      {"transaction":"%s","holders":["stock/s3"]},{"transaction":"%s","holders":["stock/s3"]}]}
+                    """.formatted(begun, unlogged));
+
+            page.navigate(node.base() + "/console/transactions/" + begun);
+            assertThat(page.getByRole(AriaRole.ROW, named(begun))).containsText("late order");
+            assertThat(page.locator(".facts")).containsText(Pattern.compile("Deadline.* in [12] min"));
+            assertThat(page.locator("main")).not().containsText(Pattern.compile("Nothing to do|has joined"));
+
+            int logged = call("GET", "/v1/transactions?status=active", "")
+                    .json()
+                    .path("items")
+                    .size();
+            page.navigate(node.base() + "/console");
+            assertThat(page.locator(".tiles")).containsText(logged + 1 + " undecided");
+        } finally {
+            Stream.of(begun, unlogged).forEach(id -> call("POST", "/v1/transactions/" + id + "/abort", "{}"));
+        }
+    }
+
+    @Test
+    void branchThatTheCommitOmittedIsShownAsRolledBack() throws IOException {
+        String id = call("POST", "/v1/transactions", "{}").text("transaction");
+        call("POST", "/v1/transactions/" + id + "/commit", "{}");
+        try (View view = browser.open(VIEWER, device("phone"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console/transactions/" + id);
+            page.evaluate(axe());
+            assertThat(page.getByLabel("Diagnosis")).containsText("its commit listed no branch");
+
+            call(
+                    "POST",
+                    "/v1/outcomes",
+                    "{\"inquiries\":[{\"transaction\":\"" + id + "\",\"branch\":\"1\",\"participant\":\"east\"}]}");
+
+            assertThat(page.getByText("without branch 1 of east, which was rolled back"))
+                    .isAttached(LONG_WAIT);
+            assertThat(page.locator("main")).not().containsText("Nothing to do");
+            assertThat((List<?>) page.evaluate(FINDINGS)).isEmpty();
+        }
+    }
+
+    @Test
     void suspendedSagaDiffersFromOneWhoseRequestHasDied() {
         String id = call("POST", "/v1/sagas", "{\"timeout\":\"1h\"}").text("transaction");
         call("POST", "/v1/sagas/" + id + "/suspend", "{\"turn\":0}");
@@ -316,7 +366,7 @@ class ConsoleTest {
             assertThat(page.getByRole(AriaRole.DIALOG)).containsText("the transaction is consistent");
             press(page, "Yes, record it as committed");
 
-            assertThat(page.getByRole(AriaRole.HEADING, named("It is committed everywhere.")))
+            assertThat(page.getByRole(AriaRole.HEADING, named("It is committed, with every branch")))
                     .isVisible();
         }
         RunningNode.Response ended = call("GET", "/v1/transactions/" + id, "");

@@ -44,6 +44,7 @@ final class FuzzRequests {
             new Operation("POST", "/v1/sagas/{id}/resume", "{\"turn\":1,\"claim\":\"c\",\"timeout\":\"PT30S\"}"),
             new Operation("GET", "/v1/transactions", null),
             new Operation("GET", "/v1/transactions/{id}", null),
+            new Operation("GET", "/v1/transactions/{id}/unlisted", null),
             new Operation("POST", "/v1/transactions/{id}/branches", BRANCH),
             new Operation(
                     "POST",

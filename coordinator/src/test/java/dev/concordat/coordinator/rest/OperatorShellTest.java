@@ -259,6 +259,19 @@ class OperatorShellTest {
     }
 
     @Test
+    void showNamesTheBranchesThatTheCommitOmitted() {
+        String id = node.post("/v1/transactions", "{}").text("transaction");
+        node.post("/v1/transactions/" + id + "/commit", "{}");
+        assertThat(run("show", id).out()).contains("its commit listed no branch", "Nothing: it has ended");
+
+        inquire(TransactionId.parse(id));
+
+        assertThat(run("show", id).out())
+                .contains("Branch 1 of east was rolled back, because the commit omitted it.")
+                .doesNotContain("Nothing: it has ended");
+    }
+
+    @Test
     void openTransactionIsShownWithItsMethodAndHolders() {
         String id = node.newId().value();
         node.post("/v1/undecided", """

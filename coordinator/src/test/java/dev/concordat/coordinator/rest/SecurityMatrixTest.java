@@ -49,6 +49,7 @@ class SecurityMatrixTest {
             Map.entry("listLocks", "--v"),
             Map.entry("outcomes", "-p-"),
             Map.entry("undecided", "--v"),
+            Map.entry("unlisted", "--v"),
             Map.entry("reportOpen", "cp-"),
             Map.entry("participants", "-pv"),
             Map.entry("poll", "-p-"),

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.runtime.UnlistedBranches.UnlistedBranch;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -14,6 +15,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +45,29 @@ class UnlistedBranchesTest {
         unlisted.record(inquiry("2", "bank"), CoordinatorState.empty());
 
         assertThat(unlisted.count()).isZero();
+    }
+
+    @Test
+    void remembersEachBranchOnceAndNoOutcomeMarker() {
+        CoordinatorState committed = after(new Command.DecideCommit(ID, LISTED));
+
+        List.of("1", "2", "2", "2.00k3").forEach(branch -> unlisted.record(inquiry(branch, "bank"), committed));
+
+        assertThat(unlisted.of(ID.value())).containsExactly(new UnlistedBranch(ID.value(), "2", "bank"));
+        assertThat(unlisted.of("another")).isEmpty();
+    }
+
+    @Test
+    void batchesContinueAfterTheOldestBranchesAreForgotten() {
+        int added = UnlistedBranches.CAPACITY + 2;
+        IntStream.range(0, added).forEach(i -> unlisted.add(new UnlistedBranch(ID.value(), "b" + i, null)));
+
+        UnlistedBranches.Batch first = unlisted.after(0, 2);
+        UnlistedBranches.Batch rest = unlisted.after(first.position(), added);
+
+        assertThat(first.branches()).extracting(UnlistedBranch::branch).containsExactly("b2", "b3");
+        assertThat(rest.branches()).hasSize(UnlistedBranches.CAPACITY - 2);
+        assertThat(unlisted.after(rest.position(), added).branches()).isEmpty();
     }
 
     private static List<BranchInquiry> inquiry(String branch, String participant) {

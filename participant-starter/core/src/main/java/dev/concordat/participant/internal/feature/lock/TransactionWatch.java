@@ -21,6 +21,9 @@ final class TransactionWatch {
     /** After a suspension, the deferred releases of earlier requests each hold the completion lock for a moment. */
     private static final Duration SAGA_WAIT = Duration.ofSeconds(10);
 
+    /** Has the form of an outcome marker, so that the coordinators do not report it as work that the commit omitted. */
+    private static final String PROBE = "1.00";
+
     private static final Pattern TIMEOUT_LIMIT = Pattern.compile("timeout .* at most (PT[0-9.HM]*[HMS])");
 
     private final BranchScope scope;
@@ -88,7 +91,7 @@ final class TransactionWatch {
 
     /** Whether the transaction is known to be decided. */
     private boolean isDecided() {
-        Inquiry inquiry = new Inquiry(scope.transaction().value(), "1", null, participant.value());
+        Inquiry inquiry = new Inquiry(scope.transaction().value(), PROBE, null, participant.value());
         return cluster.outcomes(List.of(inquiry), TIMEOUT).stream()
                 .flatMap(response -> response.outcomes().stream())
                 .anyMatch(found -> Outcome.fromWire(found.outcome()) != Outcome.PENDING);
