@@ -25,6 +25,7 @@ final class CommandDecoder {
         return switch (from.getKindCase()) {
             case BEGIN -> decode(from.getBegin());
             case ENLIST -> decode(from.getEnlist());
+            case REPORT_CALL -> CallCodec.decode(from.getReportCall());
             case SUSPEND -> TurnCodec.decode(from.getSuspend());
             case RESUME -> TurnCodec.decode(from.getResume());
             case DECIDE_COMMIT -> decode(from.getDecideCommit());
@@ -62,7 +63,8 @@ final class CommandDecoder {
                 from.hasName() ? ValueCodec.intern(from.getName()) : null,
                 ValueCodec.decode(from.getTimeout()),
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
-                from.getSaga());
+                from.getSaga(),
+                from.hasTicketHash() ? from.getTicketHash() : null);
     }
 
     private static Command decode(CommandRecord.Enlist from) {
@@ -78,7 +80,8 @@ final class CommandDecoder {
                 decode(from.getBranchesList()),
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasOperator() ? from.getOperator() : null,
-                from.hasTrace() ? TraceParent.parse(from.getTrace()) : null);
+                from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
+                from.hasCalls() ? from.getCalls() : null);
     }
 
     private static Command decode(CommandRecord.DecideAbort from) {

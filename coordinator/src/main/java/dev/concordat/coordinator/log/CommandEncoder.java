@@ -17,6 +17,7 @@ final class CommandEncoder {
         switch (command) {
             case Command.Begin typed -> builder.setBegin(encode(typed));
             case Command.Enlist typed -> builder.setEnlist(encode(typed));
+            case Command.ReportCall typed -> builder.setReportCall(CallCodec.encode(typed));
             case Command.Suspend typed -> builder.setSuspend(TurnCodec.encode(typed));
             case Command.Resume typed -> builder.setResume(TurnCodec.encode(typed));
             case Command.DecideCommit typed -> builder.setDecideCommit(encode(typed));
@@ -52,6 +53,7 @@ final class CommandEncoder {
                 .setTimeout(ValueCodec.encode(from.timeout()))
                 .setSaga(from.saga());
         Optional.ofNullable(from.name()).ifPresent(builder::setName);
+        Optional.ofNullable(from.ticketHash()).ifPresent(builder::setTicketHash);
         Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();
     }
@@ -71,6 +73,7 @@ final class CommandEncoder {
         Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
         Optional.ofNullable(from.trace()).map(Object::toString).ifPresent(builder::setTrace);
+        Optional.ofNullable(from.calls()).ifPresent(builder::setCalls);
         return builder.build();
     }
 

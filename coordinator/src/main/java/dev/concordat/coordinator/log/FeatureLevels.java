@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
  * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}. Level 7 has
  * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
- * Level 9: the turns of a saga, and the rewind of log time.
+ * Level 9: the turns of a saga, and the rewind of log time. Level 10: tickets and the reported calls of plain REST callers.
  */
 public final class FeatureLevels {
 
@@ -36,13 +36,16 @@ public final class FeatureLevels {
     /** The level required to suspend and resume sagas. */
     public static final int TURNS = 9;
 
+    /** The level required to write tickets, reported calls and their count. */
+    public static final int TICKETS = 10;
+
     private static final int FIRST = 1;
     private static final int HELD_BRANCHES = 2;
     private static final int REACHABILITY = 3;
     private static final int POLLING = 5;
     private static final int DOCUMENTS = 8;
     private static final int REWIND = 9;
-    private static final int NEWEST = 9;
+    private static final int NEWEST = 10;
 
     private FeatureLevels() {}
 
@@ -88,6 +91,7 @@ public final class FeatureLevels {
             case Command.Enlist enlist -> Math.max(neededBy(List.of(enlist.branch())), neededBy(enlist.owner()));
             case Command.DecideCommit decide ->
                 max(
+                        decide.calls() == null ? FIRST : TICKETS,
                         neededBy(decide.branches()),
                         neededBy(decide.owner()),
                         neededBy(decide.operator()),
@@ -99,7 +103,12 @@ public final class FeatureLevels {
                         neededBy(decide.owner()),
                         neededBy(decide.operator()),
                         neededBy(decide.trace()));
-            case Command.Begin begin -> begin.saga() ? SAGAS : neededBy(begin.owner());
+            case Command.Begin begin ->
+                max(
+                        begin.ticketHash() == null ? FIRST : TICKETS,
+                        begin.saga() ? SAGAS : FIRST,
+                        neededBy(begin.owner()));
+            case Command.ReportCall report -> TICKETS;
             case Command.Suspend suspend -> TURNS;
             case Command.Resume resume -> TURNS;
             case Command.Retry retry -> neededBy(retry.operator());

@@ -23,6 +23,7 @@ public final class NewWork {
     public static boolean startsWork(Command command) {
         return command instanceof Command.Begin
                 || command instanceof Command.Enlist
+                || (command instanceof Command.ReportCall report && report.veto() == null)
                 || command instanceof Command.Resume
                 || command instanceof Command.DecideCommit
                 || (command instanceof Command.WriteDocument write && write.expectedVersion() == Document.ABSENT)
@@ -48,6 +49,8 @@ public final class NewWork {
             case Command.DecideCommit commit -> addsBranches(state, commit.id(), commit.branches());
             case Command.DecideAbort abort -> addsBranches(state, abort.id(), abort.branches());
             case Command.Suspend suspend -> addsBranches(state, suspend.id(), suspend.branches());
+            case Command.ReportCall report ->
+                startsWork(command) || addsBranches(state, report.id(), report.branches());
             case Command.InquireExpired inquiry -> state.table().find(inquiry.id()) == null;
             case Command.Register registration -> !isRenewal(registration, state) && !isAwaited(registration, state);
             // Only the writer of a document can tell progress from growth, and so checks the memory itself.

@@ -45,11 +45,12 @@ final class TransactionDecoder {
                 from.hasDeadlineMillis() ? new LogTime(from.getDeadlineMillis()) : null,
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
-                decode(from.getKind()));
+                decode(from.getKind()),
+                from.getCalls());
         Branches branches = new Branches(ValueCodec.mapAll(from.getBranchesList(), TransactionDecoder::decode));
         Timeline timeline = new Timeline(ValueCodec.mapAll(from.getTimelineList(), TransactionDecoder::decode));
         return switch (from.getPhaseCase()) {
-            case ACTIVE -> new Active(header, branches, timeline, TurnCodec.decode(from.getActive()));
+            case ACTIVE -> active(from.getActive(), header, branches, timeline);
             case COMMITTING ->
                 new Committing(header, new LogTime(from.getCommitting().getDecidedAtMillis()), branches, timeline);
             case ABORTING -> aborting(from.getAborting(), header, branches, timeline);
@@ -85,7 +86,17 @@ final class TransactionDecoder {
                 new Branches(from.getBranchesList().stream()
                         .map(TransactionDecoder::decode)
                         .toList()),
-                decode(from.getKind()));
+                decode(from.getKind()),
+                from.getCalls());
+    }
+
+    private static Active active(TransactionRecord.Active from, Header header, Branches branches, Timeline timeline) {
+        return new Active(
+                header,
+                branches,
+                timeline,
+                from.hasTurn() ? TurnCodec.decode(from.getTurn()) : null,
+                from.hasCalls() ? CallCodec.decode(from.getCalls()) : null);
     }
 
     private static Aborting aborting(
@@ -164,6 +175,7 @@ final class TransactionDecoder {
             case EVENT_KIND_BEGUN -> TransactionEvent.Kind.BEGUN;
             case EVENT_KIND_BRANCH_ENLISTED -> TransactionEvent.Kind.BRANCH_ENLISTED;
             case EVENT_KIND_BRANCH_VOTED -> TransactionEvent.Kind.BRANCH_VOTED;
+            case EVENT_KIND_CALL_REPORTED -> TransactionEvent.Kind.CALL_REPORTED;
             case EVENT_KIND_SUSPENDED -> TransactionEvent.Kind.SUSPENDED;
             case EVENT_KIND_RESUMED -> TransactionEvent.Kind.RESUMED;
             case EVENT_KIND_COMMIT_DECIDED -> TransactionEvent.Kind.COMMIT_DECIDED;

@@ -36,7 +36,7 @@ final class TransactionEncoder {
         transaction.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
         transaction.timeline().events().forEach(event -> builder.addTimeline(encode(event)));
         switch (transaction) {
-            case Active phase -> builder.setActive(TurnCodec.encode(phase.storedTurn()));
+            case Active phase -> builder.setActive(encodePhase(phase));
             case Committing phase ->
                 builder.setCommitting(TransactionRecord.Committing.newBuilder()
                         .setDecidedAtMillis(phase.decidedAt().millis()));
@@ -57,6 +57,13 @@ final class TransactionEncoder {
         return builder.build();
     }
 
+    private static TransactionRecord.Active.Builder encodePhase(Active active) {
+        TransactionRecord.Active.Builder builder = TransactionRecord.Active.newBuilder();
+        Optional.ofNullable(active.storedTurn()).map(TurnCodec::encode).ifPresent(builder::setTurn);
+        Optional.ofNullable(active.calls()).map(CallCodec::encode).ifPresent(builder::setCalls);
+        return builder;
+    }
+
     static EndedRecord encode(SummaryBlock block) {
         EndedRecord.Builder builder = EndedRecord.newBuilder();
         for (Outline outline : block.outlines()) {
@@ -72,7 +79,8 @@ final class TransactionEncoder {
     }
 
     private static OutlineRecord encode(Outline outline) {
-        OutlineRecord.Builder builder = OutlineRecord.newBuilder().setKind(encode(outline.kind()));
+        OutlineRecord.Builder builder =
+                OutlineRecord.newBuilder().setKind(encode(outline.kind())).setCalls(outline.calls());
         Optional.ofNullable(outline.name()).ifPresent(builder::setName);
         Optional.ofNullable(outline.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(outline.reason()).map(ValueCodec::encode).ifPresent(builder::setReason);
@@ -81,7 +89,7 @@ final class TransactionEncoder {
     }
 
     private static void addHeader(Header header, TransactionRecord.Builder builder) {
-        builder.setId(header.id().value()).setKind(encode(header.kind()));
+        builder.setId(header.id().value()).setKind(encode(header.kind())).setCalls(header.calls());
         Optional.ofNullable(header.name()).ifPresent(builder::setName);
         Optional.ofNullable(header.deadline()).map(LogTime::millis).ifPresent(builder::setDeadlineMillis);
         Optional.ofNullable(header.owner()).ifPresent(builder::setOwner);
@@ -133,6 +141,7 @@ final class TransactionEncoder {
             case BEGUN -> EventKindRecord.EVENT_KIND_BEGUN;
             case BRANCH_ENLISTED -> EventKindRecord.EVENT_KIND_BRANCH_ENLISTED;
             case BRANCH_VOTED -> EventKindRecord.EVENT_KIND_BRANCH_VOTED;
+            case CALL_REPORTED -> EventKindRecord.EVENT_KIND_CALL_REPORTED;
             case SUSPENDED -> EventKindRecord.EVENT_KIND_SUSPENDED;
             case RESUMED -> EventKindRecord.EVENT_KIND_RESUMED;
             case COMMIT_DECIDED -> EventKindRecord.EVENT_KIND_COMMIT_DECIDED;

@@ -1,14 +1,12 @@
 package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.log.wire.CommandRecord;
-import dev.concordat.coordinator.log.wire.TransactionRecord;
 import dev.concordat.coordinator.log.wire.TurnRecord;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Turn;
 import dev.concordat.protocol.TransactionId;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the turns of sagas, and the commands that change them. */
 final class TurnCodec {
@@ -53,24 +51,17 @@ final class TurnCodec {
                 from.hasOwner() ? from.getOwner() : null);
     }
 
-    static TransactionRecord.Active encode(@Nullable Turn from) {
-        if (from == null) {
-            return TransactionRecord.Active.getDefaultInstance();
-        }
+    static TurnRecord encode(Turn from) {
         TurnRecord.Builder builder = TurnRecord.newBuilder()
                 .setNumber(from.number())
                 .setSuspended(from.suspended())
                 .setSinceMillis(from.since().millis());
         Optional.ofNullable(from.claim()).ifPresent(builder::setClaim);
         Optional.ofNullable(from.expiresAt()).map(LogTime::millis).ifPresent(builder::setExpiresAtMillis);
-        return TransactionRecord.Active.newBuilder().setTurn(builder).build();
+        return builder.build();
     }
 
-    static @Nullable Turn decode(TransactionRecord.Active active) {
-        if (!active.hasTurn()) {
-            return null;
-        }
-        TurnRecord from = active.getTurn();
+    static Turn decode(TurnRecord from) {
         return new Turn(
                 from.getNumber(),
                 from.hasClaim() ? from.getClaim() : null,

@@ -8,7 +8,6 @@ import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.BatchItems;
 import dev.concordat.coordinator.web.auth.Callers;
-import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
 import dev.concordat.protocol.TransactionId;
@@ -105,7 +104,7 @@ final class CommitsController {
             HttpServletRequest http,
             boolean first,
             @Nullable Consumer<SharedVoting.Request> sharedVotes) {
-        CommitRequest single = new CommitRequest(null, commit.branches(), "decision");
+        CommitBody single = new CommitBody(null, null, commit.branches(), "decision");
         Requester requester = Requesters.of(http, commit.traceparent());
         return batchItems.begin(
                 Callers.of(http),

@@ -3,11 +3,12 @@ package dev.concordat.coordinator.rest;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.HotCall;
 import dev.concordat.coordinator.web.request.NoContent;
-import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.internal.CallReport;
+import dev.concordat.protocol.internal.TicketRequest;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.springframework.context.annotation.Bean;
@@ -21,14 +22,31 @@ class HotCalls {
     private static final List<Role> LOCK_ROLES = List.of(Role.CLIENT, Role.PARTICIPANT);
 
     @Bean
-    HotCall<CommitRequest> commitOften(TransactionController transactions) {
-        return new HotCall<>("/v1/transactions/{id}/commit", Role.CLIENT, CommitRequest.class, transactions::commit);
+    HotCall<CommitBody> commitOften(TransactionController transactions) {
+        return new HotCall<>("/v1/transactions/{id}/commit", Role.CLIENT, CommitBody.class, transactions::commit);
     }
 
     @Bean
     HotCall<CommitsBody> commitsOften(CommitsController commits) {
         return new HotCall<>(
                 "/v1/commits", Role.CLIENT, CommitsBody.class, (id, body, http) -> commits.commits(body, http));
+    }
+
+    @Bean
+    HotCall<TicketRequest> ticketOften(TicketController tickets) {
+        return new HotCall<>(
+                "/v1/transactions/{id}/ticket",
+                Role.PARTICIPANT,
+                TicketRequest.class,
+                (id, body, http) -> tickets.check(id, body));
+    }
+
+    @Bean
+    HotCall<CallReport> callsOften(TicketController tickets) {
+        return new HotCall<>("/v1/transactions/{id}/calls", Role.PARTICIPANT, CallReport.class, (id, body, http) -> {
+            tickets.report(id, body, http);
+            return new NoContent();
+        });
     }
 
     @Bean

@@ -80,6 +80,6 @@ final class LockProblems {
                 ? Problem.TRANSACTION_DECIDED
                         .because("The decision is to commit, so no lock can be added: use a new transaction.")
                         .withTransaction(transaction.id())
-                : TransactionController.abortedProblem(transaction, reason);
+                : AbortProblems.of(transaction, reason);
     }
 }

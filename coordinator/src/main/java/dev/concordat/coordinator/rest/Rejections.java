@@ -9,6 +9,7 @@ import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.internal.CallCount;
 import java.util.stream.Collectors;
 
 /** Maps the state machine's replies to API results and problems. */
@@ -112,6 +113,17 @@ final class Rejections {
                                 + ": read the transaction to list its branches.")
                         .withTransaction(unknown.transaction());
             case Rejection.VotesMissing missing -> votesMissing(missing);
+            case Rejection.CallsMissing missing ->
+                Problem.INVALID_REQUEST.because(CallCount.MISSING).withTransaction(missing.transaction());
+            case Rejection.CallsNotCounted refusal ->
+                Problem.INVALID_REQUEST
+                        .because("The transaction was begun without a context, as every saga is, so its calls are not"
+                                + " counted. Nothing was decided: leave out calls, and list its branches.")
+                        .withTransaction(refusal.transaction());
+            case Rejection.CallsConflict conflict ->
+                Problem.TRANSACTION_COMMITTED
+                        .because(CallCount.conflict(conflict.expected(), conflict.committed()))
+                        .withTransaction(conflict.transaction());
             case Rejection.TooManyBranches tooMany ->
                 Problem.TOO_LARGE
                         .because("A transaction has at most " + Limits.MAX_BRANCHES + " branches.")

@@ -12,7 +12,6 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
-import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesRequest;
@@ -22,6 +21,7 @@ import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.CallCount;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -56,8 +56,8 @@ final class TransactionBodyReaders implements BodyReaders {
                 ResumeRequest.class,
                 TransactionBodyReaders::resume,
                 BranchRequest.class,
-                this::branch,
-                CommitRequest.class,
+                TransactionBodyReaders::branch,
+                CommitBody.class,
                 this::commit,
                 CommitsBody.class,
                 this::commits,
@@ -101,7 +101,7 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.value("timeout", text -> Durations.parse(text, ChronoUnit.FOREVER.getDuration())));
     }
 
-    private BranchRequest branch(JsonFields fields) {
+    private static BranchRequest branch(JsonFields fields) {
         return new BranchRequest(
                 fields.value("branch", BranchId::new).value(),
                 fields.value("participant", ParticipantName::new).value(),
@@ -111,7 +111,7 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.optionalValue("kind", TransactionBodyReaders::kind));
     }
 
-    private BranchRequest listedBranch(JsonFields fields) {
+    private static BranchRequest listedBranch(JsonFields fields) {
         BranchRequest branch = branch(fields);
         if (branch.kind() != null) {
             throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
@@ -121,8 +121,9 @@ final class TransactionBodyReaders implements BodyReaders {
         return branch;
     }
 
-    private CommitRequest commit(JsonFields fields) {
-        return new CommitRequest(
+    private CommitBody commit(JsonFields fields) {
+        return new CommitBody(
+                fields.optionalIndex("calls", CallCount.MAX + 1),
                 fields.optionalDuration("timeout", maxLifetime()),
                 branches(fields),
                 fields.optionalValue("await", text -> Texts.oneOf(text, "completion", "decision")));
@@ -181,8 +182,8 @@ final class TransactionBodyReaders implements BodyReaders {
     }
 
     /** Reads the branch list and drops duplicates. */
-    private @Nullable List<BranchRequest> branches(JsonFields fields) {
-        List<BranchRequest> listed = fields.optionalList("branches", this::listedBranch);
+    static @Nullable List<BranchRequest> branches(JsonFields fields) {
+        List<BranchRequest> listed = fields.optionalList("branches", TransactionBodyReaders::listedBranch);
         if (listed == null) {
             return null;
         }

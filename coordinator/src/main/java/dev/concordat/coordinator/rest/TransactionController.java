@@ -15,7 +15,6 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.LockTable;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
@@ -25,12 +24,12 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.StarterAgent;
+import dev.concordat.protocol.internal.TicketContext;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
@@ -43,9 +42,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
@@ -71,6 +70,7 @@ final class TransactionController {
     private final DeliveryWatch deliveryWatch;
     private final DelayedDeliveries delayedDeliveries;
     private final ViewMapper viewMapper;
+    private final ClusterId cluster;
 
     TransactionController(
             Coordinator coordinator,
@@ -79,7 +79,9 @@ final class TransactionController {
             AwaitLimit awaitLimit,
             DeliveryWatch deliveryWatch,
             DelayedDeliveries delayedDeliveries,
-            ViewMapper viewMapper) {
+            ViewMapper viewMapper,
+            ClusterId cluster) {
+        this.cluster = cluster;
         this.coordinator = coordinator;
         this.deliveryWatch = deliveryWatch;
         this.delayedDeliveries = delayedDeliveries;
@@ -95,16 +97,21 @@ final class TransactionController {
             operationId = "begin",
             summary = "Begin a transaction with a new id",
             description = "The default timeout is PT60S, and the maximum is the cluster's max-lifetime. A"
-                    + " transaction that is not committed in time is aborted.")
+                    + " transaction that is not committed in time is aborted. Send the context of the response as the"
+                    + " header Concordat-Transaction with each call to a service.")
     @ApiResponse(responseCode = "201", description = "begun; Location is its URL")
-    ResponseEntity<TransactionView> begin(
+    ResponseEntity<BegunView> begin(
             @RequestBody(required = false) @Nullable BeginRequest body, HttpServletRequest http) {
         BeginRequest request = body == null ? new BeginRequest(null, null) : body;
         Duration timeout = effectiveTimeout(request.timeout());
-        GlobalTransaction transaction =
-                Rejections.transactionOrThrow(coordinator.begin(request.name(), timeout, Requesters.of(http)));
+        String ticket = TicketContext.newTicket();
+        GlobalTransaction transaction = Rejections.transactionOrThrow(
+                coordinator.beginWithTicket(request.name(), timeout, ticket, Requesters.of(http)));
+        String context = transaction instanceof Active active && active.calls() != null
+                ? new TicketContext(transaction.id(), cluster.value(), ticket).format()
+                : null;
         return ResponseEntity.created(URI.create("/v1/transactions/" + transaction.id()))
-                .body(viewMapper.of(transaction));
+                .body(new BegunView(viewMapper.of(transaction), context));
     }
 
     @GetMapping("/{id}")
@@ -136,7 +143,8 @@ final class TransactionController {
     @Operation(
             operationId = "commit",
             summary = "Decide to commit",
-            description = "The given branches are added to those enlisted; with them, no earlier begin or enlist"
+            description = "A caller that has sent the context with its calls gives their number as calls. The"
+                    + " transaction commits with exactly that many, or aborts. Any given branches are added to those enlisted; with them, no earlier begin or enlist"
                     + " request is needed. Idempotent: the same body always gets the same response.",
             parameters =
                     @Parameter(
@@ -150,9 +158,9 @@ final class TransactionController {
             content = @Content(schema = @Schema(implementation = TransactionView.class)))
     Object commit(
             @PathVariable String id,
-            @RequestBody(required = false) @Nullable CommitRequest body,
+            @RequestBody(required = false) @Nullable CommitBody body,
             HttpServletRequest http) {
-        CommitRequest request = body == null ? new CommitRequest(null, null, null) : body;
+        CommitBody request = body == null ? new CommitBody(null, null, null, null) : body;
         String receipts = String.join(", ", Collections.list(http.getHeaders(ReceiptsHeader.NAME)));
         return beginCommit(id, request, receipts, Requesters.of(http), http, null)
                 .await();
@@ -166,7 +174,7 @@ final class TransactionController {
      */
     PendingCall<Object> beginCommit(
             String id,
-            CommitRequest request,
+            CommitBody request,
             @Nullable String receipts,
             Requester requester,
             HttpServletRequest http,
@@ -181,7 +189,8 @@ final class TransactionController {
                         branchConverter.convert(request.branches()),
                         effectiveTimeout(request.timeout()),
                         await)
-                .withReceipts(parseReceipts(receipts));
+                .withReceipts(parseReceipts(receipts))
+                .withCalls(request.calls());
         String finisher = http.getHeader(FinishesHeader.NAME);
         if (awaitsDelivery || !await.isZero()) {
             delayedDeliveries.release(transaction);
@@ -192,10 +201,11 @@ final class TransactionController {
                 ? deliveryWatch.watch(transaction, () -> coordinator.beginCommit(commitSpec, requester, sharedVotes))
                 : coordinator.beginCommit(commitSpec, requester, sharedVotes);
         Function<GlobalTransaction, Object> view = MinimalView.isPreferred(http) ? MinimalView::of : viewMapper::of;
-        return pending.map(reply -> view.apply(committedOrThrow(reply)));
+        return pending.map(reply -> view.apply(
+                committedOrThrow(reply, request.calls() == null ? AbortProblems::of : AbortProblems::forCalls)));
     }
 
-    private static Map<BranchId, Long> parseReceipts(@Nullable String receipts) {
+    static Map<BranchId, Long> parseReceipts(@Nullable String receipts) {
         try {
             return ReceiptsHeader.parse(receipts, null);
         } catch (IllegalArgumentException e) {
@@ -210,19 +220,17 @@ final class TransactionController {
      * @throws ProblemException if the commit was rejected or the transaction was aborted
      */
     static GlobalTransaction committedOrThrow(Reply reply) {
+        return committedOrThrow(reply, AbortProblems::of);
+    }
+
+    private static GlobalTransaction committedOrThrow(
+            Reply reply, BiFunction<GlobalTransaction, AbortReason, ProblemException> problem) {
         GlobalTransaction decided = Rejections.transactionOrThrow(reply);
         AbortReason reason = ViewMapper.reasonOf(decided);
         if (reason != null) {
-            throw abortedProblem(decided, reason);
+            throw problem.apply(decided, reason);
         }
         return decided;
-    }
-
-    static ProblemException abortedProblem(GlobalTransaction decided, AbortReason reason) {
-        return Problem.TRANSACTION_ABORTED
-                .because(abortMessage(decided, reason))
-                .withTransaction(decided.id())
-                .withReason(reason);
     }
 
     @PostMapping("/{id}/abort")
@@ -246,36 +254,5 @@ final class TransactionController {
         Duration max = coordinator.applied().policy().maxLifetime();
         Duration requested = timeout == null ? DEFAULT_TIMEOUT : timeout;
         return requested.compareTo(max) > 0 ? max : requested;
-    }
-
-    private static String abortMessage(GlobalTransaction aborted, AbortReason reason) {
-        String consequence = "none of its work will take effect; do the work again in a new transaction.";
-        return switch (reason) {
-            case VOTE_REFUSED -> refusalOf(aborted) + ": " + consequence;
-            case PARTICIPANT_UNREACHABLE -> "A participant could not be reached for its vote: " + consequence;
-            case PREPARE_TIMEOUT -> "A participant gave no usable vote in time: " + consequence;
-            case DEADLINE_PASSED -> "Its deadline had passed: " + consequence;
-            case REQUESTED -> "An abort was requested earlier: " + consequence;
-            case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit: " + consequence;
-            case DEADLOCK -> "It was chosen as the victim of a " + detailOf(aborted, reason) + ": " + consequence;
-        };
-    }
-
-    /** A mismatch of receipts keeps its prefix, by which a client knows that the work can be retried. */
-    private static String refusalOf(GlobalTransaction aborted) {
-        String reason = AbortReason.VOTE_REFUSED.wireName() + ": ";
-        String detail = detailOf(aborted, AbortReason.VOTE_REFUSED);
-        return detail.startsWith(reason + ReceiptsHeader.MISMATCH_PREFIX)
-                ? detail.substring(reason.length())
-                : "A participant refused";
-    }
-
-    /** Returns the detail of the decision, which starts with the reason. A summary has only that. */
-    private static String detailOf(GlobalTransaction aborted, AbortReason reason) {
-        return aborted.timeline().events().stream()
-                .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
-                .flatMap(event -> Stream.ofNullable(event.detail()))
-                .findFirst()
-                .orElse(reason.wireName());
     }
 }

@@ -61,6 +61,7 @@ final class CommitPlan {
     private Command.DecideCommit proposal;
     private @Nullable InsufficientSpaceException spaceRefusal;
     private List<Branch> unvoted = List.of();
+    private Map<BranchId, Long> reportedReceipts = Map.of();
     private boolean votesCollected;
     private boolean limitedByDeadline;
     private RoundResult.@Nullable Failed failedRound;
@@ -169,6 +170,7 @@ final class CommitPlan {
         if (reply instanceof Reply.Rejected rejected
                 && rejected.rejection() instanceof Rejection.VotesMissing votesMissing) {
             unvoted = votesMissing.branches();
+            reportedReceipts = votesMissing.receipts();
             return new Step.RequestVotes(unvoted);
         }
         return new Step.Respond(reply);
@@ -209,7 +211,8 @@ final class CommitPlan {
             for (BranchId branch : votes.keySet()) {
                 Optional<String> mismatch = ReceiptsHeader.findMismatch(
                         branch,
-                        commitSpec.receipts().get(branch),
+                        reportedReceipts.getOrDefault(
+                                branch, commitSpec.receipts().get(branch)),
                         votes.get(branch),
                         unanimous.details().get(branch));
                 if (mismatch.isPresent()) {

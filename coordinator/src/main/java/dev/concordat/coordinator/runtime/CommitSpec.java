@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the principal that will own, or must own, the transaction; null for no particular principal
  * @param operator the caller's name if it acts as an operator, who may decide any transaction; otherwise null
  * @param trace the trace that the request belongs to, or null
+ * @param calls the number of reported calls that the commit must contain, or null if the caller gave none
  */
 public record CommitSpec(
         TransactionId id,
@@ -29,7 +30,8 @@ public record CommitSpec(
         Duration awaitCompletion,
         @Nullable String owner,
         @Nullable String operator,
-        @Nullable TraceParent trace) {
+        @Nullable TraceParent trace,
+        @Nullable Integer calls) {
     public CommitSpec {
         branches = List.copyOf(branches);
         receipts = Map.copyOf(receipts);
@@ -37,17 +39,23 @@ public record CommitSpec(
 
     /** Creates a request without receipts, owner, operator or trace. */
     public CommitSpec(TransactionId id, List<BranchSpec> branches, Duration votingTimeout, Duration awaitCompletion) {
-        this(id, branches, Map.of(), votingTimeout, awaitCompletion, null, null, null);
+        this(id, branches, Map.of(), votingTimeout, awaitCompletion, null, null, null, null);
     }
 
     /** Returns a copy with the given receipts. */
     public CommitSpec withReceipts(Map<BranchId, Long> totals) {
-        return new CommitSpec(id, branches, totals, votingTimeout, awaitCompletion, owner, operator, trace);
+        return new CommitSpec(id, branches, totals, votingTimeout, awaitCompletion, owner, operator, trace, calls);
+    }
+
+    /** Returns a copy with the given number of calls. */
+    public CommitSpec withCalls(@Nullable Integer count) {
+        return new CommitSpec(id, branches, receipts, votingTimeout, awaitCompletion, owner, operator, trace, count);
     }
 
     /** Returns a copy with the given owner, operator and trace. */
     CommitSpec withCaller(@Nullable String newOwner, @Nullable String newOperator, @Nullable TraceParent newTrace) {
-        return new CommitSpec(id, branches, receipts, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace);
+        return new CommitSpec(
+                id, branches, receipts, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace, calls);
     }
 
     /** Whether a listed branch has no vote. */
@@ -62,6 +70,6 @@ public record CommitSpec(
 
     /** Creates the commit command with these branches. */
     Command.DecideCommit toCommand(List<BranchSpec> votedBranches) {
-        return new Command.DecideCommit(id, votedBranches, owner, operator, trace);
+        return new Command.DecideCommit(id, votedBranches, owner, operator, trace, calls);
     }
 }

@@ -17,6 +17,7 @@ import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -76,7 +77,13 @@ public final class Coordinator {
      * @throws RecentlyRestoredException if transactions cannot begin yet after a restore
      */
     public Reply begin(@Nullable String name, Duration timeout, Requester requester) {
-        return begin(ids.next(), name, timeout, false, requester);
+        return begin(ids.next(), name, timeout, false, null, requester);
+    }
+
+    /** Like {@link #begin}, and lets calls join with the ticket. The transaction gets none unless every node can read that. */
+    public Reply beginWithTicket(@Nullable String name, Duration timeout, String ticket, Requester requester) {
+        String hash = log.isLevelActive(FeatureLevels.TICKETS) ? TicketContext.hashOf(ticket) : null;
+        return begin(ids.next(), name, timeout, false, hash, requester);
     }
 
     /**
@@ -87,18 +94,24 @@ public final class Coordinator {
      */
     public Reply beginSaga(@Nullable TransactionId id, @Nullable String name, Duration timeout, Requester requester) {
         requireSagas();
-        return begin(id == null ? ids.next() : id, name, timeout, true, requester);
+        return begin(id == null ? ids.next() : id, name, timeout, true, null, requester);
     }
 
-    private Reply begin(TransactionId id, @Nullable String name, Duration timeout, boolean saga, Requester requester) {
+    private Reply begin(
+            TransactionId id,
+            @Nullable String name,
+            Duration timeout,
+            boolean saga,
+            @Nullable String ticketHash,
+            Requester requester) {
         transactionAdmission.admit(id, log.applied());
         if (log.applied().isLost(id)
                 && (!saga || clock.millis() <= log.applied().table().lostUntil().millis())) {
             throw new RecentlyRestoredException(
                     log.applied().table().lostUntil().instant());
         }
-        return log.apply(
-                new Command.Begin(id, name, timeout, ownerStamping.awaitWritableName(requester.principal()), saga));
+        return log.apply(new Command.Begin(
+                id, name, timeout, ownerStamping.awaitWritableName(requester.principal()), saga, ticketHash));
     }
 
     /**
@@ -112,6 +125,11 @@ public final class Coordinator {
         }
         requireLevelFor(List.of(branch));
         return ownerStamping.execute(requester, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
+    }
+
+    /** Records a call whose ticket has been checked. */
+    public Reply report(Command.ReportCall report) {
+        return log.apply(report);
     }
 
     /** Whether every node can read the commands that suspend and resume a saga. */
@@ -148,6 +166,9 @@ public final class Coordinator {
     public PendingCall<Reply> beginCommit(
             CommitSpec commitSpec, Requester requester, @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         requireLevelFor(commitSpec.branches());
+        if (commitSpec.calls() != null) {
+            log.requireLevel("A commit with calls", FeatureLevels.TICKETS);
+        }
         transactionAdmission.admit(commitSpec.id(), log.applied());
         // A node that has just started must query the cluster before it may write the caller's name.
         boolean ownerWritable = ownerStamping.isWritableWithoutBlocking(requester.principal());

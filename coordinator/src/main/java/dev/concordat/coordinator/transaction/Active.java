@@ -2,18 +2,21 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TraceParent;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction that has begun and is not decided yet. Its header always has a deadline.
  *
  * @param storedTurn null until a command has suspended or resumed the saga
+ * @param calls null unless the begin has returned a ticket
  */
 public record Active(
         Header header,
         Branches branches,
         Timeline timeline,
-        @Nullable Turn storedTurn) implements GlobalTransaction {
+        @Nullable Turn storedTurn,
+        @Nullable ReportedCalls calls) implements GlobalTransaction {
 
     public Active {
         if (header.deadline() == null) {
@@ -21,9 +24,18 @@ public record Active(
         }
     }
 
-    static Active begin(Header header, LogTime now) {
+    /** Creates a transaction without a ticket. */
+    public Active(Header header, Branches branches, Timeline timeline, @Nullable Turn storedTurn) {
+        this(header, branches, timeline, storedTurn, null);
+    }
+
+    static Active begin(Header header, @Nullable String ticketHash, LogTime now) {
         return new Active(
-                header, Branches.NONE, Timeline.EMPTY.plus(now, TransactionEvent.Kind.BEGUN, header.name()), null);
+                header,
+                Branches.NONE,
+                Timeline.EMPTY.plus(now, TransactionEvent.Kind.BEGUN, header.name()),
+                null,
+                ticketHash == null ? null : ReportedCalls.none(ticketHash));
     }
 
     @Override
@@ -46,12 +58,12 @@ public record Active(
     }
 
     Active with(Turn turn) {
-        return new Active(header, branches, timeline, turn);
+        return new Active(header, branches, timeline, turn, calls);
     }
 
     /** Returns a copy with the changed turn, and records the change in the timeline. */
     Active withEvent(Turn turn, TransactionEvent.Kind kind) {
-        return new Active(header, branches, timeline.plus(turn.since(), kind, null), turn);
+        return new Active(header, branches, timeline.plus(turn.since(), kind, null), turn, calls);
     }
 
     boolean isExpired(LogTime now) {
@@ -82,12 +94,31 @@ public record Active(
                         now, TransactionEvent.Kind.BRANCH_VOTED, branch.id().value());
             }
         }
-        return new Active(header, merged, newTimeline, storedTurn);
+        return new Active(header, merged, newTimeline, storedTurn, calls);
+    }
+
+    /** Returns a copy that counts the call and its receipts. The transaction must have a ticket. */
+    Active withCall(Command.ReportCall report, LogTime now) {
+        String detail = report.call() + " to " + report.participant();
+        return new Active(
+                header,
+                branches,
+                timeline.plus(now, TransactionEvent.Kind.CALL_REPORTED, detail),
+                storedTurn,
+                Objects.requireNonNull(calls).plus(report));
+    }
+
+    int callCount() {
+        return calls == null ? 0 : calls.ids().size();
+    }
+
+    Active with(Header changed) {
+        return new Active(changed, branches, timeline, storedTurn, calls);
     }
 
     /** Returns a copy that records the trace of the deciding request, if there is one. */
     Active withTrace(@Nullable TraceParent trace) {
-        return trace == null ? this : new Active(header.withTrace(trace), branches, timeline, storedTurn);
+        return trace == null ? this : with(header.withTrace(trace));
     }
 
     Decided abort(AbortReason reason, @Nullable String text, Branches merged, LogTime now) {
@@ -95,6 +126,6 @@ public record Active(
     }
 
     Decided commit(Branches merged, LogTime now) {
-        return Committing.decide(header, merged, timeline, now);
+        return Committing.decide(header.withCalls(callCount()), merged, timeline, now);
     }
 }

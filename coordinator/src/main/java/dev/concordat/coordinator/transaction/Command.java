@@ -8,7 +8,10 @@ import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** An input to the state machine. Every command is idempotent, because the log may contain an entry twice. */
@@ -28,13 +31,20 @@ public sealed interface Command {
      * @param owner the calling principal, which then owns the transaction. Here and in the commands below, null means
      *     the coordinator itself and {@link Header#ANONYMOUS} an anonymous caller
      * @param saga whether to begin a saga. The proposer limits its timeout, which may exceed {@code max-lifetime}
+     * @param ticketHash the SHA-256 of the ticket with which calls may join, or null if there is none
      */
     record Begin(
             TransactionId id,
             @Nullable String name,
             Duration timeout,
             @Nullable String owner,
-            boolean saga) implements OfTransaction {
+            boolean saga,
+            @Nullable String ticketHash)
+            implements OfTransaction {
+
+        public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner, boolean saga) {
+            this(id, name, timeout, owner, saga, null);
+        }
 
         public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner) {
             this(id, name, timeout, owner, false);
@@ -44,6 +54,30 @@ public sealed interface Command {
     /** Adds a branch, or adds a vote to a branch. */
     record Enlist(
             TransactionId id, BranchSpec branch, @Nullable String owner) implements OfTransaction {}
+
+    /**
+     * Counts a successful call of a plain REST caller and adds its branches, or aborts for a veto. The proposer has checked the
+     * ticket, which cannot change.
+     *
+     * @param call the id of this execution, by which a duplicate of the command is recognized
+     * @param participant the service that received the call
+     * @param receipts the call's sums for the held branches
+     * @param veto why the transaction must abort, or null
+     */
+    record ReportCall(
+            TransactionId id,
+            BranchId call,
+            ParticipantName participant,
+            List<BranchSpec> branches,
+            SortedMap<BranchId, Long> receipts,
+            @Nullable String veto)
+            implements OfTransaction {
+
+        public ReportCall {
+            branches = List.copyOf(branches);
+            receipts = Collections.unmodifiableSortedMap(new TreeMap<>(receipts));
+        }
+    }
 
     /**
      * Ends a saga's turn and adds the votes of its branches, or skips a turn that has not started.
@@ -81,14 +115,26 @@ public sealed interface Command {
      * @param operator the operator, who may decide another principal's transaction; null if the caller does not act as
      *     an operator
      * @param trace the trace that the decision belongs to, or null
+     * @param calls the number of reported calls that the commit must contain (R18), or null if the caller gave none
      */
     record DecideCommit(
             TransactionId id,
             List<BranchSpec> branches,
             @Nullable String owner,
             @Nullable String operator,
-            @Nullable TraceParent trace)
+            @Nullable TraceParent trace,
+            @Nullable Integer calls)
             implements OfTransaction {
+
+        public DecideCommit(
+                TransactionId id,
+                List<BranchSpec> branches,
+                @Nullable String owner,
+                @Nullable String operator,
+                @Nullable TraceParent trace) {
+            this(id, branches, owner, operator, trace, null);
+        }
+
         public DecideCommit(TransactionId id, List<BranchSpec> branches) {
             this(id, branches, null, null, null);
         }

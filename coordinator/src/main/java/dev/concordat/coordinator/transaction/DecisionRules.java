@@ -5,6 +5,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +35,9 @@ final class DecisionRules {
             case null -> commitUnknown(state, command);
             case Active active ->
                 commitActive(
-                        state,
-                        withOwnerIfAbsent(state, active, command.owner()).withTrace(command.trace()),
-                        command.branches());
-            case Committing committing -> repeatCommit(state, committing, command.branches());
-            case Committed committed -> repeatCommit(state, committed, command.branches());
+                        state, withOwnerIfAbsent(state, active, command.owner()).withTrace(command.trace()), command);
+            case Committing committing -> repeatCommit(state, committing, command);
+            case Committed committed -> repeatCommit(state, committed, command);
             case Aborting aborting -> state.unchanged(aborting);
             case Aborted aborted -> state.unchanged(aborted);
         };
@@ -48,7 +47,7 @@ final class DecisionRules {
     private static Active withOwnerIfAbsent(CoordinatorState state, Active active, @Nullable String decider) {
         Header header = active.header();
         return header.owner() == null && state.nodes().hasRevisedLocks()
-                ? new Active(header.withOwner(decider), active.branches(), active.timeline(), active.storedTurn())
+                ? active.with(header.withOwner(decider))
                 : active;
     }
 
@@ -57,23 +56,28 @@ final class DecisionRules {
         if (refusal != null) {
             return state.rejected(refusal);
         }
-        if (command.branches().isEmpty()) {
+        if (command.branches().isEmpty() || command.calls() != null) {
             return state.rejected(new Rejection.TransactionUnknown(command.id()));
         }
         return withMergedBranches(state, command.id(), Branches.NONE, command.branches(), merged -> {
             if (!merged.unvoted().isEmpty()) {
-                return state.rejected(new Rejection.VotesMissing(command.id(), merged.unvoted()));
+                return state.rejected(
+                        new Rejection.VotesMissing(command.id(), merged.unvoted(), Collections.emptySortedMap()));
             }
             Header header = Header.withoutBegin(command.id(), command.owner()).withTrace(command.trace());
             return storeDecision(state, Committing.decide(header, merged, Timeline.EMPTY, state.now()));
         });
     }
 
-    private static Transition commitActive(CoordinatorState state, Active active, List<BranchSpec> specs) {
+    private static Transition commitActive(CoordinatorState state, Active active, Command.DecideCommit command) {
         if (active.isExpired(state.now())) {
-            return expire(state, active, branchesToAbort(active, specs));
+            return abort(state, active, AbortReason.DEADLINE_PASSED, null, command.branches());
         }
-        return withMergedBranches(state, active.id(), active.branches(), specs, merged -> {
+        Transition miscounted = CallRules.checkCount(state, active, command);
+        if (miscounted != null) {
+            return miscounted;
+        }
+        return withMergedBranches(state, active.id(), active.branches(), command.branches(), merged -> {
             Rejection refusal = active.refusalOf(merged);
             if (refusal != null) {
                 return state.rejected(refusal);
@@ -82,22 +86,32 @@ final class DecisionRules {
                 return storeDecision(state, active.abort(AbortReason.VOTE_REFUSED, null, merged, state.now()));
             }
             if (!merged.unvoted().isEmpty()) {
-                return state.rejected(new Rejection.VotesMissing(active.id(), merged.unvoted()));
+                ReportedCalls calls = active.calls();
+                return state.rejected(new Rejection.VotesMissing(
+                        active.id(),
+                        merged.unvoted(),
+                        calls == null ? Collections.emptySortedMap() : calls.receipts()));
             }
             return storeDecision(state, active.commit(merged, state.now()));
         });
     }
 
-    /**
-     * Returns the branches to abort after a late commit: the enlisted ones, plus those that the commit listed unless
-     * they conflict or exceed the limit.
-     */
-    private static Branches branchesToAbort(Active active, List<BranchSpec> specs) {
-        return switch (active.branches().merge(specs)) {
-            case Branches.Merge.Conflict conflict -> active.branches();
-            case Branches.Merge.Merged merged ->
-                merged.branches().all().size() > Limits.MAX_BRANCHES ? active.branches() : merged.branches();
-        };
+    /** Aborts the enlisted branches, plus the listed ones unless they conflict or exceed the limit. */
+    static Transition abort(
+            CoordinatorState state, Active active, AbortReason reason, @Nullable String text, List<BranchSpec> listed) {
+        Branches branches = active.branches().merge(listed) instanceof Branches.Merge.Merged merged
+                        && merged.branches().all().size() <= Limits.MAX_BRANCHES
+                ? merged.branches()
+                : active.branches();
+        return storeDecision(state, active.abort(reason, text, branches, state.now()));
+    }
+
+    private static Transition repeatCommit(CoordinatorState state, Decided decided, Command.DecideCommit command) {
+        Integer expected = command.calls();
+        int committed = decided.header().calls();
+        return expected == null || expected == committed
+                ? repeatCommit(state, decided, command.branches())
+                : state.rejected(new Rejection.CallsConflict(decided.id(), expected, committed));
     }
 
     static Transition repeatCommit(CoordinatorState state, Decided decided, List<BranchSpec> specs) {
@@ -164,12 +178,8 @@ final class DecisionRules {
 
     static Transition expire(CoordinatorState state, Command.AbortIfExpired command) {
         return state.find(command.id()) instanceof Active active && active.isExpired(state.now())
-                ? expire(state, active, active.branches())
+                ? abort(state, active, AbortReason.DEADLINE_PASSED, null, List.of())
                 : state.withoutResult();
-    }
-
-    private static Transition expire(CoordinatorState state, Active active, Branches branches) {
-        return storeDecision(state, active.abort(AbortReason.DEADLINE_PASSED, null, branches, state.now()));
     }
 
     private static Transition withMergedBranches(

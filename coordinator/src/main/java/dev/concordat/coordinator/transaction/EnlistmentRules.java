@@ -30,9 +30,9 @@ final class EnlistmentRules {
         LogTime requested = state.now().plus(command.timeout());
         TransactionKind sagaKind = latest.isBefore(requested) ? TransactionKind.LONG_SAGA : TransactionKind.SAGA;
         Header header = command.saga()
-                ? new Header(command.id(), command.name(), requested, command.owner(), null, sagaKind)
+                ? new Header(command.id(), command.name(), requested, command.owner(), null, sagaKind, 0)
                 : new Header(command.id(), command.name(), LogTime.min(latest, requested), command.owner());
-        return state.stored(Active.begin(header, state.now()), List.of());
+        return state.stored(Active.begin(header, command.ticketHash(), state.now()), List.of());
     }
 
     static Transition enlist(CoordinatorState state, Command.Enlist command) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the principal that may decide the transaction, or null if any caller that knows its id may
  * @param trace the trace that the decision belongs to; null before the decision, or if there was no trace
  * @param kind whether it is a saga
+ * @param calls the number of a plain REST caller's calls that its commit contains; zero unless it is committed
  */
 public record Header(
         TransactionId id,
@@ -19,7 +20,8 @@ public record Header(
         @Nullable LogTime deadline,
         @Nullable String owner,
         @Nullable TraceParent trace,
-        TransactionKind kind) {
+        TransactionKind kind,
+        int calls) {
 
     /**
      * The owner value in the command of an anonymous caller, which shares its token with others or needs none. Such a
@@ -33,7 +35,7 @@ public record Header(
 
     /** Creates the header of an ordinary, undecided transaction. */
     public Header(TransactionId id, @Nullable String name, @Nullable LogTime deadline, @Nullable String owner) {
-        this(id, name, deadline, owner, null, TransactionKind.ORDINARY);
+        this(id, name, deadline, owner, null, TransactionKind.ORDINARY, 0);
     }
 
     static Header withoutBegin(TransactionId id, @Nullable String owner) {
@@ -41,15 +43,19 @@ public record Header(
     }
 
     Header withTrace(@Nullable TraceParent newTrace) {
-        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind);
+        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind, calls);
     }
 
     Header withDeadline(LogTime newDeadline) {
-        return new Header(id, name, newDeadline, owner, trace, kind);
+        return new Header(id, name, newDeadline, owner, trace, kind, calls);
+    }
+
+    Header withCalls(int committed) {
+        return committed == calls ? this : new Header(id, name, deadline, owner, trace, kind, committed);
     }
 
     Header withOwner(@Nullable String newOwner) {
-        return new Header(id, name, deadline, newOwner, trace, kind);
+        return new Header(id, name, deadline, newOwner, trace, kind, calls);
     }
 
     /** Whether this principal may change the transaction. Null means the coordinator or an operator. */

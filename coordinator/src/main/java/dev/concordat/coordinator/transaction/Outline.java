@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param reason why the transactions were aborted, or null if they were committed
  * @param branches the branches with their votes and final states, without timestamps
  * @param kind whether they were sagas
+ * @param calls as in {@link Header}
  */
 public record Outline(
         @Nullable String name,
         @Nullable String owner,
         @Nullable AbortReason reason,
         Branches branches,
-        TransactionKind kind) {
+        TransactionKind kind,
+        int calls) {
 
     public Outline {
         if (branches.anyOpen() || branches.anyResolved()) {
@@ -37,7 +39,8 @@ public record Outline(
                 finished.header().owner(),
                 reason,
                 finished.branches().map(Branch::withoutTimes),
-                finished.header().kind());
+                finished.header().kind(),
+                finished.header().calls());
     }
 
     public Status status() {

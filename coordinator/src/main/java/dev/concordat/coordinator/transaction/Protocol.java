@@ -23,6 +23,7 @@ public final class Protocol {
         return switch (command) {
             case Command.Begin begin -> EnlistmentRules.begin(state, begin);
             case Command.Enlist enlist -> EnlistmentRules.enlist(state, enlist);
+            case Command.ReportCall report -> CallRules.report(state, report);
             case Command.Suspend suspend -> TurnRules.suspend(state, suspend);
             case Command.Resume resume -> TurnRules.resume(state, resume);
             case Command.DecideCommit decide -> DecisionRules.commit(state, decide);

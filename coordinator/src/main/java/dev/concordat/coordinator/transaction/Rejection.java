@@ -3,6 +3,7 @@ package dev.concordat.coordinator.transaction;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
+import java.util.Map;
 
 /** The reason why a command changed nothing. This is an expected result, not an error. */
 public sealed interface Rejection {
@@ -48,12 +49,26 @@ public sealed interface Rejection {
     /** The transaction has no such branch. */
     record BranchUnknown(TransactionId transaction, BranchId branch) implements Rejection {}
 
-    /** A known branch has no vote. The caller must request the vote and propose again (R3). */
-    record VotesMissing(TransactionId transaction, List<Branch> branches) implements Rejection {
+    /**
+     * A known branch has no vote. The caller must request the vote and propose again (R3).
+     *
+     * @param receipts the sums that the votes must match, from the reports that the commit counts (R18)
+     */
+    record VotesMissing(TransactionId transaction, List<Branch> branches, Map<BranchId, Long> receipts)
+            implements Rejection {
         public VotesMissing {
             branches = List.copyOf(branches);
         }
     }
+
+    /** Calls were reported, and the commit does not give their number. */
+    record CallsMissing(TransactionId transaction) implements Rejection {}
+
+    /** The command counts calls, and the transaction has no ticket. */
+    record CallsNotCounted(TransactionId transaction) implements Rejection {}
+
+    /** The transaction is committed with another number of calls. */
+    record CallsConflict(TransactionId transaction, int expected, int committed) implements Rejection {}
 
     /** The transaction would exceed {@link dev.concordat.protocol.Limits#MAX_BRANCHES} branches. */
     record TooManyBranches(TransactionId transaction) implements Rejection {}

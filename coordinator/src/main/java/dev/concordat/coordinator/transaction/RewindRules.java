@@ -87,7 +87,8 @@ final class RewindRules {
                 active.header().withDeadline(shifted(active.deadline(), begun)),
                 active.branches(),
                 new Timeline(events),
-                turn == null ? null : rewind(turn));
+                turn == null ? null : rewind(turn),
+                active.calls());
     }
 
     private Turn rewind(Turn turn) {

@@ -19,7 +19,7 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
     /** Rebuilds the transaction from the retained data, so that the usual rules apply to it. */
     Finished transaction() {
         TransactionId id = packed.id();
-        Header header = new Header(id, outline.name(), null, outline.owner(), null, outline.kind());
+        Header header = new Header(id, outline.name(), null, outline.owner(), null, outline.kind(), outline.calls());
         LogTime decided = new LogTime(decidedAt);
         LogTime completed = new LogTime(completedAt);
         return outline.reason() == null

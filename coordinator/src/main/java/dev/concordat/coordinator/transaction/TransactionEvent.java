@@ -12,6 +12,7 @@ public record TransactionEvent(
         BEGUN(true),
         BRANCH_ENLISTED(true),
         BRANCH_VOTED(true),
+        CALL_REPORTED(false),
         SUSPENDED(false),
         RESUMED(false),
         COMMIT_DECIDED(true),

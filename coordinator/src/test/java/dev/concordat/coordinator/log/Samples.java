@@ -21,6 +21,8 @@ import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Samples {
 
     /** The number of command kinds that {@link #command} generates. A test compares it with the sealed interface. */
-    static final int KINDS = 25;
+    static final int KINDS = 26;
 
     private static final long NOW = System.currentTimeMillis();
 
@@ -55,10 +57,22 @@ public final class Samples {
         TransactionId id = id(millis, random.nextInt(20));
         return switch (kind) {
             case 0 ->
-                new Command.Begin(id, text(random), Duration.ofMillis(random.nextLong(1, 100_000)), owner(random));
+                new Command.Begin(
+                        id,
+                        text(random),
+                        Duration.ofMillis(random.nextLong(1, 100_000)),
+                        owner(random),
+                        false,
+                        owner(random));
             case 1 -> new Command.Enlist(id, branch(random), owner(random));
             case 2 ->
-                new Command.DecideCommit(id, branches(random, false), owner(random), owner(random), trace(random));
+                new Command.DecideCommit(
+                        id,
+                        branches(random, false),
+                        owner(random),
+                        owner(random),
+                        trace(random),
+                        random.nextBoolean() ? null : random.nextInt(2));
             case 3 ->
                 new Command.DecideAbort(
                         id,
@@ -95,6 +109,14 @@ public final class Samples {
             case 22 -> new Command.Suspend(id, random.nextInt(3), text(random), branches(random, false), owner(random));
             case 23 -> new Command.Resume(id, random.nextInt(3), "claim", ttl(random), owner(random));
             case 24 -> new Command.RewindTime(time(random, millis), ttl(random), ttl(random), "ann", text(random));
+            case 25 ->
+                new Command.ReportCall(
+                        id,
+                        branchId(random),
+                        participant(random),
+                        branches(random, false),
+                        new TreeMap<>(Map.of(branchId(random), random.nextLong())),
+                        text(random));
             default -> throw new IllegalArgumentException("kinds are 0 to " + (KINDS - 1));
         };
     }

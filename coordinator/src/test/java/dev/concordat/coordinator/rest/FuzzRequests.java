@@ -27,6 +27,7 @@ final class FuzzRequests {
     private static final String BRANCH = "{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"read-only\"}";
     private static final String ASKED =
             "{\"branch\":\"2.1\",\"participant\":\"bank-b\",\"callback\":\"" + ClosedPort.URL + "/\"}";
+    private static final String TICKET = "\"ticket\":\"" + "0".repeat(32) + "\"";
     private static final String BRANCHES = "[" + BRANCH + "," + ASKED + "]";
 
     /** An OpenAPI operation, with a valid body. */
@@ -46,6 +47,11 @@ final class FuzzRequests {
             new Operation("GET", "/v1/transactions/{id}", null),
             new Operation("GET", "/v1/transactions/{id}/unlisted", null),
             new Operation("POST", "/v1/transactions/{id}/branches", BRANCH),
+            new Operation("POST", "/v1/transactions/{id}/ticket", "{" + TICKET + "}"),
+            new Operation(
+                    "POST",
+                    "/v1/transactions/{id}/calls",
+                    "{" + TICKET + ",\"call\":\"1\",\"participant\":\"bank-a\",\"branches\":[" + BRANCH + "]}"),
             new Operation(
                     "POST",
                     "/v1/transactions/{id}/commit",

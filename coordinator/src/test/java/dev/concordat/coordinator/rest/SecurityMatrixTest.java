@@ -36,6 +36,8 @@ class SecurityMatrixTest {
             Map.entry("get", "c-v"),
             Map.entry("list", "--v"),
             Map.entry("enlist", "cp-"),
+            Map.entry("checkTicket", "-p-"),
+            Map.entry("reportCall", "-p-"),
             Map.entry("commit", "c--"),
             Map.entry("commits", "c--"),
             Map.entry("abort", "c--"),

@@ -3,8 +3,10 @@ package dev.concordat.coordinator.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -64,6 +66,19 @@ class LevelGateTest {
         assertThat(RuntimeFixture.decided(fixture.commit(id, plain)).branches().all())
                 .hasSize(1);
         assertThatThrownBy(() -> fixture.commit(fixture.id(), HELD)).hasMessageContaining("the cluster is at level 1");
+    }
+
+    @Test
+    void beginsWithoutATicketWhileANodeIsAtLevelNine() {
+        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 9, "0.7.0"));
+        fixture.coordinator.raiseLevel(9, List.of("n1"));
+
+        Reply begun = fixture.coordinator.beginWithTicket(null, Duration.ofMinutes(1), "t", Requester.UNIDENTIFIED);
+
+        assertThat(((Active) ((Reply.Accepted) begun).transaction()).calls()).isNull();
+        CommitSpec counted = new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ZERO).withCalls(1);
+        assertThatThrownBy(() -> fixture.coordinator.beginCommit(counted, Requester.UNIDENTIFIED))
+                .hasMessageContainingAll("needs feature level 10", "Upgrade node n1");
     }
 
     @Test

@@ -23,6 +23,7 @@ import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +80,7 @@ class DecisionRulesTest {
             TestReplica replica = new TestReplica();
 
             assertThat(replica.reject(commit(prepared("1"), unvoted("2"))))
-                    .isEqualTo(new Rejection.VotesMissing(ID, List.of(Branch.enlisted(unvoted("2")))));
+                    .isEqualTo(new Rejection.VotesMissing(ID, List.of(Branch.enlisted(unvoted("2"))), Map.of()));
             assertThat(replica.state().find(ID)).isNull();
         }
 

@@ -253,7 +253,12 @@ public enum Mutant implements StateMachineVariant {
                     state,
                     super.apply(state, command, timestamp),
                     outline -> new Outline(
-                            outline.name(), outline.owner(), outline.reason(), Branches.NONE, outline.kind()));
+                            outline.name(),
+                            outline.owner(),
+                            outline.reason(),
+                            Branches.NONE,
+                            outline.kind(),
+                            outline.calls()));
         }
     },
     SUMMARIZES_ONE_REASON_AS_ANOTHER {
@@ -269,7 +274,8 @@ public enum Mutant implements StateMachineVariant {
                                     outline.owner(),
                                     AbortReason.PREPARE_TIMEOUT,
                                     outline.branches(),
-                                    outline.kind()));
+                                    outline.kind(),
+                                    outline.calls()));
         }
     },
     SUMMARIZES_WITHOUT_THE_OWNER {
@@ -278,7 +284,13 @@ public enum Mutant implements StateMachineVariant {
             return summarizing(
                     state,
                     super.apply(state, command, timestamp),
-                    outline -> new Outline(outline.name(), null, outline.reason(), outline.branches(), outline.kind()));
+                    outline -> new Outline(
+                            outline.name(),
+                            null,
+                            outline.reason(),
+                            outline.branches(),
+                            outline.kind(),
+                            outline.calls()));
         }
     },
     FORGETS_SUMMARIES_EARLY {

@@ -68,6 +68,11 @@ class RandomRunTest {
         all.remove(name(Rejection.TurnConflict.class));
         all.remove(name(Command.Suspend.class));
         all.remove(name(Command.Resume.class));
+        // So do plain REST callers.
+        all.remove(name(Command.ReportCall.class));
+        all.remove(name(Rejection.CallsMissing.class));
+        all.remove(name(Rejection.CallsNotCounted.class));
+        all.remove(name(Rejection.CallsConflict.class));
         // So does the rewind of log time.
         all.remove(name(Command.RewindTime.class));
         // Locks have random runs of their own.

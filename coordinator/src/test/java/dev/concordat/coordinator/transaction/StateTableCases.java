@@ -12,6 +12,7 @@ import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared
 import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.unvoted;
 
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ParticipantName;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** Every state in which a command about {@link TransactionFixtures#ID} can be applied, and every kind of command. */
 final class StateTableCases {
@@ -100,6 +102,9 @@ final class StateTableCases {
                                 new Command.Begin(ID, null, TransactionFixtures.TIMEOUT, null),
                                 List.of(new LockName("a")),
                                 Duration.ZERO)));
+        commands.put(
+                "ReportCall: no ticket",
+                new Command.ReportCall(ID, new BranchId("c1"), BANK, List.of(), new TreeMap<>(), null));
         commands.put("Suspend: not a saga", new Command.Suspend(ID, 0, null, List.of(), null));
         commands.put("Resume: not a saga", new Command.Resume(ID, 1, "a", TransactionFixtures.TIMEOUT, null));
         commands.put("Register", new Command.Register(BANK, "a", "http://localhost:1", Duration.ofSeconds(15)));

@@ -135,7 +135,7 @@ class SummariesTest {
                 PackedId.of(id),
                 1,
                 2,
-                new Outline(null, null, AbortReason.REQUESTED, branches, TransactionKind.ORDINARY));
+                new Outline(null, null, AbortReason.REQUESTED, branches, TransactionKind.ORDINARY, 0));
     }
 
     @Test

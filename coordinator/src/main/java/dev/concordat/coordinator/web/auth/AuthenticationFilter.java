@@ -20,6 +20,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
@@ -46,6 +47,8 @@ final class AuthenticationFilter extends OncePerRequestFilter {
             "/favicon.ico",
             "/concordat/problems/",
             "/concordat/docs/");
+
+    private static final Pattern TICKET_CHECK = Pattern.compile("/v1/transactions/[^/]+/ticket");
 
     private final AccessRules rules;
     private final RateLimit limit;
@@ -90,9 +93,11 @@ final class AuthenticationFilter extends OncePerRequestFilter {
             throw Callers.unauthenticated();
         }
         // Polls and reports finish work that was already admitted: throttling them would keep locks held.
+        // Any client of a service can cause ticket checks, so they must not use up the service's limit.
         if (!request.getServletPath().equals(PollRequest.PATH)
                 && !request.getServletPath().equals(CutResult.PATH)
-                && !request.getServletPath().equals(WaitsRequest.PATH)) {
+                && !request.getServletPath().equals(WaitsRequest.PATH)
+                && !TICKET_CHECK.matcher(request.getServletPath()).matches()) {
             Callers.checkRateLimit(caller, limit);
         }
     }

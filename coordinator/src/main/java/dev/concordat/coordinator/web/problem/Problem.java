@@ -9,6 +9,7 @@ public enum Problem {
     ID_FROM_THE_FUTURE("id-from-the-future", 400, "The transaction id is in the future"),
     UNAUTHENTICATED("unauthenticated", 401, "Authentication is required"),
     FORBIDDEN("forbidden", 403, "The caller is not authorized"),
+    INVALID_TICKET("invalid-ticket", 403, "The context is not valid"),
     URL_NOT_ALLOWED("url-not-allowed", 403, "The callback URL is not allowed"),
     FOREIGN_ORIGIN("foreign-origin", 403, "Cross-site requests are not allowed"),
     NOT_FOUND("not-found", 404, "The resource was not found"),

@@ -82,6 +82,10 @@ public final class JsonFields {
         return value.intValue();
     }
 
+    public @Nullable Integer optionalIndex(String field, int size) {
+        return find(field) == null ? null : index(field, size);
+    }
+
     public @Nullable Long optionalPositive(String field) {
         JsonNode value = find(
                 field,

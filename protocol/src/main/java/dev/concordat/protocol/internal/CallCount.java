@@ -1,0 +1,37 @@
+package dev.concordat.protocol.internal;
+
+import dev.concordat.protocol.TransactionHeader;
+
+/** The limit and the messages of a commit's {@code calls}, which the coordinator and the test kit share. */
+public final class CallCount {
+
+    /** The most calls with a ticket that one transaction may have. */
+    public static final int MAX = 1_000;
+
+    /** The start of the text of an abort for a wrong count, because the log has no reason of that name. */
+    public static final String MISMATCH_PREFIX = "call-count: ";
+
+    /** The detail of the response to a commit that lacks the count. It omits the reported number, which proves nothing if copied. */
+    public static final String MISSING =
+            "The commit needs the number of calls, so nothing was decided. Send {\"calls\": n},"
+                    + " where n is the number of your calls with this transaction's context that succeeded. A call that you"
+                    + " repeated counts once.";
+
+    private CallCount() {}
+
+    /** Returns the text of the abort of a commit that expects another number of calls than the services have reported. */
+    public static String mismatch(int expected, int reported) {
+        return MISMATCH_PREFIX + "the commit expects " + expected + (expected == 1 ? " call" : " calls")
+                + ", but the services have reported " + reported + ". "
+                + (reported > expected
+                        ? "A call was repeated, or succeeded without being counted, for example after a timeout"
+                        : "A call has failed, has not ended, or lacked the header " + TransactionHeader.NAME
+                                + ". A call without the header has committed on its own, and its writes remain");
+    }
+
+    /** Returns the detail of the response to a repeated commit with another count. */
+    public static String conflict(int expected, int committed) {
+        return "The transaction is already committed with calls: " + committed + ", not " + expected
+                + ", and that cannot be undone. Do further work in a new transaction.";
+    }
+}
