@@ -13,11 +13,13 @@ import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.ForwardingProperties;
+import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.settings.ClientBundle;
 import dev.concordat.participant.internal.spring.settings.TokenFile;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
+import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.protocol.internal.TlsSource;
 import jakarta.servlet.DispatcherType;
@@ -37,6 +39,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
@@ -60,6 +63,8 @@ class ParticipantWebAutoConfiguration {
     FilterRegistrationBean<? extends Filter> concordatBranchContextFilter(
             Identity identity,
             ObjectProvider<IncomingCalls> calls,
+            ObjectProvider<Clusters> clusters,
+            Environment environment,
             ForwardingProperties forwarding,
             ObjectProvider<SslBundles> bundles) {
         if (identity.missingSetting() != null) {
@@ -69,7 +74,11 @@ class ParticipantWebAutoConfiguration {
         TlsSource tls = bundle == null || bundle.isBlank() || TrainingRun.isActive()
                 ? null
                 : ClientBundle.open(bundles.getIfAvailable(), bundle, "concordat.participant.forwarding.ssl-bundle");
-        return registration(new BranchContextFilter(calls.getObject(), tls), FILTER_ORDER);
+        TicketCalls tickets = new TicketCalls(
+                identity.participant(),
+                clusters.getObject(),
+                SignatureProperties.read(environment).allowsTickets());
+        return registration(new BranchContextFilter(calls.getObject(), tickets, tls), FILTER_ORDER);
     }
 
     /** Runs first, because any filter may select a tenant by the host, or check the client's address. */

@@ -8,10 +8,14 @@ import dev.concordat.participant.internal.transaction.incoming.CallRejectedExcep
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
+import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
+import dev.concordat.participant.internal.transaction.incoming.TicketCall;
+import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
 import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TlsSource;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -38,15 +42,18 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final IncomingCalls calls;
+    private final @Nullable TicketCalls tickets;
     private final RequestForwarder forwarder;
 
+    /** Creates a filter that rejects plain REST callers. */
     public BranchContextFilter(IncomingCalls calls) {
-        this(calls, null);
+        this(calls, null, null);
     }
 
     /** {@code forwardingTls} is null to forward calls with the JVM's trust store. */
-    public BranchContextFilter(IncomingCalls calls, @Nullable TlsSource forwardingTls) {
+    public BranchContextFilter(IncomingCalls calls, @Nullable TicketCalls tickets, @Nullable TlsSource forwardingTls) {
         this.calls = calls;
+        this.tickets = tickets;
         this.forwarder =
                 new RequestForwarder(calls.instance(), calls.holderLocator(), calls.signatures(), forwardingTls);
     }
@@ -81,49 +88,40 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             run(request, wrapped, response, chain);
             return;
         }
-        IncomingCall call = open(request, response);
-        if (call != null) {
-            wrapped = new BranchesResponse(response, call);
+        wrapped = open(request, response);
+        if (wrapped != null) {
             run(new BranchesRequest(request, wrapped), wrapped, wrapped, chain);
         }
     }
 
     /** Returns null if the request belongs to a snapshot that another instance holds. */
-    private @Nullable IncomingCall openReadOnly(HttpServletRequest request, HttpServletResponse response)
+    private @Nullable BranchesResponse openReadOnly(HttpServletRequest request, HttpServletResponse response)
             throws IOException, CallRejectedException {
         IncomingCall call = calls.openReadOnly(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
         Optional<SnapshotHeader> snapshot = call.scope().snapshot();
         Optional<HolderLocator.Holder> holder = snapshot.flatMap(calls::findSnapshotHolder);
         if (holder.isEmpty()) {
-            return call;
+            return new BranchesResponse(response, call, ResponseGate.OPEN);
         }
         forwarder.forwardOrReject(request, response, snapshot.orElseThrow(), holder.get());
         return null;
     }
 
     /** Returns null if the request was forwarded or rejected. */
-    private @Nullable IncomingCall open(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private @Nullable BranchesResponse open(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
         String value = request.getHeader(TransactionHeader.NAME);
         try {
             if (value == null) {
                 return openReadOnly(request, response);
             }
+            if (tickets != null && TicketContext.isIn(value)) {
+                TicketCall ticket = tickets.accept(value);
+                return open(request, response, ticket.header(), ticket.parameters(), ticket);
+            }
             TransactionHeader header = calls.accept(value);
             CallParameters parameters = CallParameters.parse(value).forRequest(request.getMethod());
-            if (forwarder.forwardOrReject(request, response, header, parameters)) {
-                return null;
-            }
-            IncomingCall call = calls.open(header, parameters);
-            if (isOnUnverifiedRoute(request)) {
-                call.markRouteUnverified();
-            }
-            if (Signatures.isSigned(value)) {
-                call.markSignedFor(request.getServerName());
-            }
-            if (SAFE_METHODS.contains(request.getMethod())) {
-                call.markSafe();
-            }
-            return call;
+            return open(request, response, header, parameters, ResponseGate.OPEN);
         } catch (CallRejectedException e) {
             if (e.hasBranchList()) {
                 e.problem().rejectionHeaders().forEach(response::setHeader);
@@ -131,6 +129,30 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             Problems.send(response, e.problem());
             return null;
         }
+    }
+
+    private @Nullable BranchesResponse open(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            TransactionHeader header,
+            CallParameters parameters,
+            ResponseGate gate)
+            throws IOException, CallRejectedException {
+        if (forwarder.forwardOrReject(request, response, header, parameters, gate)) {
+            return null;
+        }
+        IncomingCall call = calls.open(header, parameters);
+        if (isOnUnverifiedRoute(request)) {
+            call.markRouteUnverified();
+        }
+        String value = request.getHeader(TransactionHeader.NAME);
+        if (Signatures.isSigned(value) || TicketContext.isIn(value)) {
+            call.markSignedFor(request.getServerName());
+        }
+        if (SAFE_METHODS.contains(request.getMethod())) {
+            call.markSafe();
+        }
+        return new BranchesResponse(response, call, gate);
     }
 
     /** Uses the container's request, because a wrapper may report the address of a proxy's client. */

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
+import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
 import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import jakarta.servlet.ServletResponse;
@@ -27,15 +28,17 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     private final ContentCachingResponseWrapper buffer;
     private final IncomingCall call;
+    private final ResponseGate gate;
 
-    BranchesResponse(HttpServletResponse response, IncomingCall call) {
-        this(new ContentCachingResponseWrapper(response), call);
+    BranchesResponse(HttpServletResponse response, IncomingCall call, ResponseGate gate) {
+        this(new ContentCachingResponseWrapper(response), call, gate);
     }
 
-    private BranchesResponse(ContentCachingResponseWrapper buffer, IncomingCall call) {
+    private BranchesResponse(ContentCachingResponseWrapper buffer, IncomingCall call, ResponseGate gate) {
         super(buffer);
         this.buffer = buffer;
         this.call = call;
+        this.gate = gate;
     }
 
     @Override
@@ -68,8 +71,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             resetBuffer();
             return;
         }
-        if (!replaceIfRefused(getStatus(), getHeader(HttpHeaders.LOCATION))) {
-            writeHeader(false, getStatus(), problem);
+        if (!replaceIfRefused(getStatus(), getHeader(HttpHeaders.LOCATION))
+                && writeHeader(false, getStatus(), problem)) {
             copyContentLength();
         }
         buffer.copyBodyToResponse();
@@ -90,8 +93,20 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         return getStatus() == SC_OK && buffer.getContentSize() == 0;
     }
 
-    private void writeHeader(boolean failed, int status, @Nullable String problem) {
+    /** Ends the call. Returns false if the gate has replaced its response with an error. */
+    private boolean writeHeader(boolean failed, int status, @Nullable String problem) throws IOException {
         Map<String, String> fields = call.finishWithHeaders(failed, status, problem);
+        Optional<Problem> replacement = gate.beforeSend(failed ? SC_INTERNAL_SERVER_ERROR : status, fields::get);
+        if (replacement.isPresent()) {
+            reset();
+            Problems.send(this, replacement.get());
+        } else {
+            setHeaders(fields);
+        }
+        return replacement.isEmpty();
+    }
+
+    private void setHeaders(Map<String, String> fields) {
         if (fields.isEmpty()) {
             return;
         }
@@ -126,7 +141,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
-    private Optional<Problem> refuseSuccessAfterRejectedWrite(int status) {
+    private Optional<Problem> refuseSuccessAfterRejectedWrite(int status) throws IOException {
         writeHeader(false, status, null);
         return call.rejectedWrite().filter(problem -> status < SC_BAD_REQUEST && !isCommitted());
     }
@@ -141,8 +156,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
                 "Redirect inside a global transaction",
                 "this response would redirect (" + status
                         + "), and a client that follows redirects automatically would lose the branches that it"
-                        + " reports, or send a signature to another host."
-                        + " Nothing was done. Use a client from Spring Boot's builders, which handle"
+                        + " reports, or send a signature or ticket to another host."
+                        + " Nothing was done. Call a route that responds without a redirect. In a service, use"
+                        + " a client from Spring Boot's builders, which handle"
                         + " redirects in global transactions, or disable redirects in the client"));
     }
 
@@ -189,10 +205,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     /** Writes the headers, and returns whether the container may send the redirect with its status. */
     private boolean prepareRedirect(String location, int status) throws IOException {
-        if (replaceIfRefused(status, location)) {
+        if (replaceIfRefused(status, location) || !writeHeader(false, status, null)) {
             return false;
         }
-        writeHeader(false, status, null);
         if (getStatus() != UnverifiedRoute.STATUS) {
             return true;
         }

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
+import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
 import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
@@ -57,7 +58,8 @@ final class RequestForwarder {
             HttpServletRequest request,
             HttpServletResponse response,
             TransactionHeader header,
-            CallParameters parameters)
+            CallParameters parameters,
+            ResponseGate gate)
             throws IOException {
         Optional<Holder> listed = findListedHolder(header, parameters.holderList());
         Optional<Holder> holder = listed.or(() -> holderLocator.findOtherHolder(header, parameters));
@@ -81,7 +83,7 @@ final class RequestForwarder {
                     parameters.format(header.passedOn(instance, header.timeLeft()))
                             + (BranchContextFilter.isOnUnverifiedRoute(request) ? UnverifiedRoute.INDIRECT : ""),
                     header.timeLeft());
-            if (!tryForward(request, response, context, holder.get(), base)) {
+            if (!tryForward(request, response, context, holder.get(), base, gate)) {
                 if (listed.isPresent()
                         && holderLocator.findRemoteHolder(header.transaction()).isEmpty()) {
                     response.setHeader(BranchesHeader.NAME, "");
@@ -119,14 +121,19 @@ final class RequestForwarder {
         }
         Context context =
                 new Context(ReadOnlyHeader.NAME, snapshot.asForwarded().format(), snapshot.timeLeft());
-        if (!tryForward(request, response, context, holder, base)) {
+        if (!tryForward(request, response, context, holder, base, ResponseGate.OPEN)) {
             refuseUnreachable(request, response, holder);
         }
     }
 
     /** Returns false, and sends no response, if the holder accepts no connection. */
     private boolean tryForward(
-            HttpServletRequest request, HttpServletResponse response, Context header, Holder holder, URI base)
+            HttpServletRequest request,
+            HttpServletResponse response,
+            Context header,
+            Holder holder,
+            URI base,
+            ResponseGate gate)
             throws IOException {
         HttpRequest outgoing;
         try {
@@ -175,7 +182,15 @@ final class RequestForwarder {
             throw new IOException("interrupted while forwarding a call", e);
         }
         holderLocator.markReachable(holder);
-        ForwardingClient.copyResponse(holderResponse, request, response);
+        Optional<Problem> replacement = gate.beforeSend(
+                holderResponse.statusCode(),
+                name -> holderResponse.headers().firstValue(name).orElse(null));
+        if (replacement.isPresent()) {
+            holderResponse.body().close();
+            Problems.send(response, replacement.get());
+        } else {
+            ForwardingClient.copyResponse(holderResponse, request, response);
+        }
         return true;
     }
 

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.spring.properties;
 
 import dev.concordat.protocol.internal.UserInput;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -14,17 +15,25 @@ import org.springframework.core.env.Environment;
  *     Without one, any client of this service can put its request into a transaction.
  * @param acceptUnsigned Whether a service with secrets still accepts and counts unsigned calls. Use it only while you introduce
  *     the secrets.
+ * @param acceptTickets Whether plain REST callers may put their requests into a transaction that they have begun at the
+ *     coordinators. By default, only a service without secrets accepts them.
  */
 @ConfigurationProperties("concordat.propagation")
 public record SignatureProperties(
         @DefaultValue List<String> secrets,
-        @DefaultValue("false") boolean acceptUnsigned) {
+        @DefaultValue("false") boolean acceptUnsigned,
+        @Nullable Boolean acceptTickets) {
 
     public SignatureProperties {
         secrets = secrets.stream()
                 .map(UserInput::trim)
                 .filter(secret -> !secret.isEmpty())
                 .toList();
+    }
+
+    /** Applies the default of {@link #acceptTickets}: a service with secrets has promised to refuse unsigned calls. */
+    public boolean allowsTickets() {
+        return acceptTickets == null ? secrets.isEmpty() : acceptTickets;
     }
 
     /** Reads the properties. They are no bean, so that Actuator does not list them. */

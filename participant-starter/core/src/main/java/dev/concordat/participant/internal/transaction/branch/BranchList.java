@@ -178,7 +178,7 @@ record BranchList(
                         .anyMatch(state -> state.mayBePreparedAt(self).isPresent());
     }
 
-    private static BranchRequest request(BranchId branch, ParticipantName participant, Vote vote) {
+    static BranchRequest request(BranchId branch, ParticipantName participant, Vote vote) {
         // A refused branch is listed without a vote, so that it receives the abort in case it was prepared after all.
         Vote listed = OutcomeMarker.isMarker(branch) ? Vote.READ_ONLY : vote;
         String wire = listed == Vote.REFUSED ? null : listed.wireName();

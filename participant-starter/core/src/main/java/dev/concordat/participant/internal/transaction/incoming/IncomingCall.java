@@ -101,7 +101,7 @@ public final class IncomingCall {
         safe = true;
     }
 
-    /** Records the host for which the caller has signed the request. */
+    /** Records the host to which the caller has entrusted its signature or ticket. */
     public void markSignedFor(String host) {
         signedFor = host;
     }

@@ -16,6 +16,7 @@ import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.TicketContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -87,6 +88,13 @@ public final class IncomingCalls {
 
     /** Verifies and parses the value of {@link TransactionHeader#NAME}. Every transport calls this first. */
     public TransactionHeader accept(String value) throws CallRejectedException {
+        if (TicketContext.isIn(value)) {
+            throw new CallRejectedException(new Problem(
+                    Problem.BAD_REQUEST,
+                    "invalid-request",
+                    "Not an HTTP call",
+                    "the context of a plain REST caller works only over HTTP; nothing was done"));
+        }
         signatureCheck.require(TransactionHeader.NAME, value);
         TransactionHeader header = parse(value);
         if (header.transaction().createdAt().isAfter(Instant.now().plus(MAX_ID_AHEAD))) {
@@ -104,11 +112,7 @@ public final class IncomingCalls {
         try {
             return TransactionHeader.parse(value);
         } catch (IllegalArgumentException e) {
-            throw new CallRejectedException(new Problem(
-                    Problem.BAD_REQUEST,
-                    "invalid-request",
-                    "Malformed " + TransactionHeader.NAME,
-                    e.getMessage() + ""));
+            throw new CallRejectedException(Problem.malformedContext(e));
         }
     }
 

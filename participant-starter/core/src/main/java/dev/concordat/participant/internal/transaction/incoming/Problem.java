@@ -1,14 +1,18 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
+import dev.concordat.participant.internal.coordinator.client.TicketClient;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.WriteGuard;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.TransactionHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** An RFC 9457 problem response. Its texts come from the starter, so only quotes and backslashes need escaping. */
 public record Problem(int status, String slug, String title, String detail) {
@@ -20,6 +24,12 @@ public record Problem(int status, String slug, String title, String detail) {
     public static final int CONFLICT = 409;
     public static final int NOT_IMPLEMENTED = 501;
     public static final int UNAVAILABLE = 503;
+    static final int GATEWAY_TIMEOUT = 504;
+
+    /** The remedy for a caller without a starter that has written the header itself. */
+    static final String COPY_CONTEXT =
+            "A caller without the starter sends the 'context' that POST /v1/transactions" + " has returned, unchanged";
+
     static final String UNKNOWN_CLUSTER = "unknown-cluster";
     static final String FUTURE_ID = "id-from-the-future";
 
@@ -41,18 +51,36 @@ public record Problem(int status, String slug, String title, String detail) {
         return new Problem(UNAVAILABLE, "overloaded", "Not accepting branches", reason + "; nothing was done");
     }
 
+    static Problem malformedContext(IllegalArgumentException cause) {
+        return new Problem(
+                BAD_REQUEST,
+                "invalid-request",
+                "Malformed " + TransactionHeader.NAME,
+                printable(cause.getMessage() + "; nothing was done. " + COPY_CONTEXT));
+    }
+
+    /** Returns the coordinator's problem for a call with a ticket, if it says that the transaction is decided. */
+    static Optional<Problem> relayed(TicketClient.Reply reply) {
+        return reply instanceof TicketClient.Reply.Rejected rejected
+                        && Set.of("transaction-aborted", "transaction-committed")
+                                .contains(rejected.slug())
+                ? Optional.of(new Problem(
+                        CONFLICT, rejected.slug(), "The transaction has ended", printable(rejected.detail())))
+                : Optional.empty();
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("[^\\x20-\\x7e]", " ");
+    }
+
     /** Returns the problem of a read-only call that tried to write. */
     public static Problem rejectedWrite(String cause) {
-        return new Problem(
-                CONFLICT,
-                "branch-refused",
-                "Refused",
-                WriteGuard.explainRejection(cause).replaceAll("[^\\x20-\\x7e]", " "));
+        return new Problem(CONFLICT, "branch-refused", "Refused", printable(WriteGuard.explainRejection(cause)));
     }
 
     /** Returns the problem of a call that fails its consistent read. */
     public static Problem notInSnapshot(String cause) {
-        return new Problem(CONFLICT, "not-in-snapshot", "Not in the snapshot", cause.replaceAll("[^\\x20-\\x7e]", " "));
+        return new Problem(CONFLICT, "not-in-snapshot", "Not in the snapshot", printable(cause));
     }
 
     /** Returns the headers of a call that this problem rejects before any work. */

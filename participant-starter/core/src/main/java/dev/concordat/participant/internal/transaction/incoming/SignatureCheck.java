@@ -39,10 +39,10 @@ public final class SignatureCheck {
     private static String explain(Signatures.Result refusal, String header) {
         return switch (refusal) {
             case UNSIGNED ->
-                "has no signature; nothing was done. At the caller, "
+                "has no signature; nothing was done. "
                         + (header.equals(ReadOnlyHeader.NAME)
-                                ? "add this host to concordat.propagation.hosts, and "
-                                : "")
+                                ? "At the caller, add this host to concordat.propagation.hosts, and "
+                                : Problem.COPY_CONTEXT + ". At a caller with the starter, ")
                         + "set concordat.propagation.secrets";
             case INVALID ->
                 "has a wrong signature; nothing was done. The caller's first entry in concordat.propagation.secrets"

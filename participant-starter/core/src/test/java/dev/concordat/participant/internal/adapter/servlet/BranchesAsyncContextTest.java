@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
+import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
@@ -41,7 +42,7 @@ class BranchesAsyncContextTest {
             System::nanoTime);
     private final MockHttpServletResponse response = new MockHttpServletResponse();
     private final IncomingCall answer = new IncomingCall(scope, Withdrawal.NONE, true, false);
-    private final BranchesResponse branches = new BranchesResponse(response, answer);
+    private final BranchesResponse branches = new BranchesResponse(response, answer, ResponseGate.OPEN);
     private final AsyncContext delegate = Mockito.mock();
     private final AsyncContext context = new BranchesAsyncContext(delegate, branches);
     private final List<Optional<BranchScope>> seen = new ArrayList<>();

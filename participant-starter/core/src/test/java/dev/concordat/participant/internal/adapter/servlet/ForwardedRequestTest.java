@@ -17,6 +17,7 @@ import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
+import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -104,7 +105,7 @@ class ForwardedRequestTest {
             }
         };
         return new RequestForwarder("i-8", holderLocator, Signatures.NONE, null)
-                .forwardOrReject(request, response, header, CallParameters.NONE);
+                .forwardOrReject(request, response, header, CallParameters.NONE, ResponseGate.OPEN);
     }
 
     private String receivedFor(MockHttpServletRequest request) throws IOException {
@@ -235,7 +236,8 @@ class ForwardedRequestTest {
             when(database.resource().findRemoteHolder(HEADER.transaction())).thenReturn(Optional.of(instance));
             received.clear();
 
-            assertThat(forwarder.forwardOrReject(request(), new MockHttpServletResponse(), HEADER, CallParameters.NONE))
+            assertThat(forwarder.forwardOrReject(
+                            request(), new MockHttpServletResponse(), HEADER, CallParameters.NONE, ResponseGate.OPEN))
                     .isTrue();
 
             assertThat(received).singleElement().asString().startsWith("/" + instance + "/write/b ");

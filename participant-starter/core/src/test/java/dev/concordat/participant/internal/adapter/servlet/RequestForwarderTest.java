@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
+import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
@@ -95,7 +96,7 @@ class RequestForwarderTest {
 
     private boolean forward(@Nullable URI base) throws IOException {
         return new RequestForwarder("i-8", heldAt(base), Signatures.NONE, null)
-                .forwardOrReject(request, response, HEADER, parameters);
+                .forwardOrReject(request, response, HEADER, parameters, ResponseGate.OPEN);
     }
 
     private static void write(Socket connection, String response) throws IOException {
@@ -154,7 +155,7 @@ class RequestForwarderTest {
         TransactionHeader plain = HEADER.withPrepare(PrepareMode.ON_RETURN);
 
         assertThat(new RequestForwarder("i-8", heldAt(null), Signatures.NONE, null)
-                        .forwardOrReject(request, response, plain, CallParameters.NONE))
+                        .forwardOrReject(request, response, plain, CallParameters.NONE, ResponseGate.OPEN))
                 .isFalse();
     }
 
@@ -208,7 +209,7 @@ class RequestForwarderTest {
             TransactionHeader forwarded = HEADER.passedOn("i-9", HEADER.timeLeft());
 
             assertThat(new RequestForwarder("i-8", heldAt(URI.create(ClosedPort.URL)), Signatures.NONE, null)
-                            .forwardOrReject(request, response, forwarded, parameters))
+                            .forwardOrReject(request, response, forwarded, parameters, ResponseGate.OPEN))
                     .isFalse();
             assertThat(queries).isOne();
         }

@@ -1,0 +1,119 @@
+package dev.concordat.participant.internal.transaction.incoming;
+
+import dev.concordat.participant.internal.coordinator.client.TicketClient;
+import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.CallResult;
+import dev.concordat.participant.internal.transaction.branch.Holders;
+import dev.concordat.participant.internal.transaction.branch.OwningCluster;
+import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.CallReport;
+import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.protocol.internal.TicketContext;
+import dev.concordat.protocol.internal.TicketView;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of a plain REST caller. It does what an initiator's starter would: it creates an ordinary context for the call, and
+ * records the response, at the coordinators. Thread-safe.
+ */
+public final class TicketCall implements ResponseGate {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TicketCall.class);
+    private static final int RADIX = 36;
+
+    /** Six digits. A collision within one transaction aborts it, and longer ids would leave less room for nested calls. */
+    private static final long CALL_IDS = 2_176_782_336L;
+
+    private final TicketContext context;
+    private final TicketView view;
+    private final ParticipantName participant;
+    private final OwningCluster cluster;
+    private final TicketClient client;
+    private final AtomicBoolean reported = new AtomicBoolean();
+
+    /** Random, so that each execution of a repeated request is counted. The letter keeps it apart from numbers and tags. */
+    private final BranchId call =
+            new BranchId("c" + Long.toString(ThreadLocalRandom.current().nextLong(CALL_IDS), RADIX));
+
+    TicketCall(
+            TicketContext context,
+            TicketView view,
+            ParticipantName participant,
+            OwningCluster cluster,
+            TicketClient client) {
+        this.context = context;
+        this.view = view;
+        this.participant = participant;
+        this.cluster = cluster;
+        this.client = client;
+    }
+
+    /** Returns the header with which the call is handled or forwarded. */
+    public TransactionHeader header() {
+        return new TransactionHeader(context.transaction(), view.timeLeft(), call)
+                .withPrepare(PrepareMode.ON_REQUEST)
+                .withCompactBranches()
+                .withCluster(context.cluster())
+                .withLocked(view.locked());
+    }
+
+    /** Returns the further parameters. They list no instances, because an unreported call may have left a holder. */
+    public CallParameters parameters() {
+        return new CallParameters(
+                true,
+                new Holders(0, view.holders()),
+                null,
+                null,
+                new TransactionOrigin("a REST caller", Objects.requireNonNullElse(view.name(), "unnamed")));
+    }
+
+    /** Reports the first response. Without a confirmation nothing is withdrawn, because the report may have been logged. */
+    @Override
+    public Optional<Problem> beforeSend(int status, Function<String, @Nullable String> headers) {
+        CallResult result = reported.getAndSet(true)
+                ? null
+                : CallResult.of(call, cluster, status, headers).orElse(null);
+        if (result == null) {
+            return Optional.empty();
+        }
+        TicketClient.Reply reply = client.report(
+                context.transaction(),
+                new CallReport(
+                        context.ticket(),
+                        call.value(),
+                        participant.value(),
+                        result.branches(),
+                        ReceiptsHeader.format(result.receipts(), null),
+                        result.veto()));
+        if (reply instanceof TicketClient.Reply.Counted) {
+            return Optional.empty();
+        }
+        Problem problem = Problem.relayed(reply).orElseGet(() -> unconfirmed(reply));
+        return status >= Problem.BAD_REQUEST ? Optional.empty() : Optional.of(problem);
+    }
+
+    private Problem unconfirmed(TicketClient.Reply reply) {
+        LOG.warn(
+                "The coordinators did not confirm the report of a call, transaction={}, call={}, problem={}",
+                context.transaction(),
+                call,
+                reply);
+        return new Problem(
+                Problem.GATEWAY_TIMEOUT,
+                "outcome-unknown",
+                "The call is not confirmed",
+                "the call has run, but the coordinators did not confirm that it counts. Abort the transaction, and"
+                        + " repeat its calls in a new one");
+    }
+}
