@@ -153,7 +153,8 @@ final class ScriptedTransaction implements CallerTransaction {
             String reason = transactions
                     .commit(id, new CommitRequest(null, requests(), null), receipts.totals(heldBranches()))
                     .reason();
-            transactions.mismatch(id).ifPresent(mismatch -> {
+            transactions.cause(id).ifPresent(text -> {
+                String mismatch = text.substring(ReceiptsHeader.MISMATCH_PREFIX.length());
                 throw new GlobalTransactionAbortedException(id, ReceiptsHeader.MISMATCH_REASON, mismatch, null);
             });
             if (reason != null) {

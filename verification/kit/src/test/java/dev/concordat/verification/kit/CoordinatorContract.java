@@ -21,7 +21,10 @@ import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.internal.CallReport;
 import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.internal.TicketContext;
+import dev.concordat.protocol.internal.TicketRequest;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.test.internal.coordinator.Transactions;
@@ -407,6 +410,51 @@ abstract class CoordinatorContract {
 
     private Reply lock(String target, @Nullable Duration maxWait) {
         return send("PUT", target, new TransactionLocksRequest(List.of(id), maxWait, null, null, null));
+    }
+
+    @Test
+    void commitOfAPlainCallerNeedsTheNumberOfReportedCalls() {
+        TicketContext context = beginWithTicket();
+
+        assertThat(sendFor(context, "/ticket", new TicketRequest(TicketContext.newTicket()))
+                        .problem())
+                .isEqualTo("403 invalid-ticket");
+        assertThat(sendFor(context, "/ticket", new TicketRequest(context.ticket()))
+                        .status())
+                .isEqualTo(200);
+        assertThat(List.of(report(context, null), report(context, null)))
+                .map(Reply::status)
+                .containsOnly(204);
+        assertThat(sendFor(context, "/commit", Map.of()).problem()).isEqualTo("400 invalid-request");
+        assertThat(sendFor(context, "/commit", Map.of("calls", 1)).text("status"))
+                .isEqualTo("committed");
+        assertThat(List.of(report(context, null), sendFor(context, "/commit", Map.of("calls", 2))))
+                .map(Reply::problem)
+                .containsOnly("409 transaction-committed");
+    }
+
+    @Test
+    void wrongCountOrVetoAborts() {
+        Reply miscounted = sendFor(beginWithTicket(), "/commit", Map.of("calls", 1));
+        Reply vetoed = report(beginWithTicket(), "no funds");
+
+        assertThat(List.of(miscounted, vetoed))
+                .map(Reply::problem)
+                .containsOnly("409 transaction-aborted vote-refused");
+        assertThat(miscounted.text("detail")).startsWith("call-count: the commit expects 1 call");
+        assertThat(vetoed.text("detail")).contains("no funds");
+    }
+
+    private TicketContext beginWithTicket() {
+        return TicketContext.parse(send("POST", "/v1/transactions", Map.of()).text("context"));
+    }
+
+    private Reply report(TicketContext context, @Nullable String veto) {
+        return sendFor(context, "/calls", new CallReport(context.ticket(), "c1", participant, List.of(), null, veto));
+    }
+
+    private Reply sendFor(TicketContext context, String request, Object body) {
+        return send("POST", "/v1/transactions/" + context.transaction() + request, body);
     }
 
     @Test

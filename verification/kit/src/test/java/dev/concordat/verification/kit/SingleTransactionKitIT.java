@@ -19,19 +19,25 @@ import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.web.servlet.MockMvc;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.context.WebApplicationContext;
 
 /** Tests the kit and the other features with the recommended settings. */
 @SpringBootTest(properties = {"concordat.single-transaction=true", "concordat.strict=true"})
@@ -112,6 +118,31 @@ class SingleTransactionKitIT {
         assertThat(counter.items()).isEmpty();
 
         transaction.commit();
+
+        assertThat(counter.items()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aPlainRestCallerCommitsItsCalls(@Autowired WebApplicationContext context) throws Exception {
+        MockMvc mvc = MockMvcBuilders.webAppContextSetup(context)
+                .addFilters(context.getBean("concordatBranchContextFilter", FilterRegistrationBean.class)
+                        .getFilter())
+                .build();
+        RestClient coordinator =
+                RestClient.create(concordat.connectionDetails().getUrls().getFirst());
+        Map<?, ?> begun = coordinator.post().uri("/v1/transactions").retrieve().body(Map.class);
+
+        mvc.perform(post("/count/a").header("Concordat-Transaction", begun.get("context")))
+                .andExpect(content().string("1"));
+        mvc.perform(post("/count/b").header("Concordat-Transaction", begun.get("context")))
+                .andExpect(content().string("2"));
+        assertThat(counter.items()).isEmpty();
+        coordinator
+                .post()
+                .uri("/v1/transactions/{id}/commit", begun.get("transaction"))
+                .body(Map.of("calls", 2))
+                .retrieve()
+                .toBodilessEntity();
 
         assertThat(counter.items()).containsExactly("a", "b");
     }

@@ -36,6 +36,7 @@ public final class InMemoryCoordinator implements AutoCloseable {
         new ParticipantRoutes(leases, orders, transactions).addTo(router);
         Locks locks = new Locks(transactions);
         locks.addTo(router);
+        new Tickets(cluster, transactions, locks).addTo(router);
         new Turns(transactions, locks).addTo(router);
         new Cuts(leases, orders, transactions, faults).addTo(router);
         // A service with several clusters uses only those that confirm their id.

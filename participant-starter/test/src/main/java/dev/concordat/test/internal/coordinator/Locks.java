@@ -113,6 +113,10 @@ final class Locks {
         locks.remove(name);
     }
 
+    synchronized boolean isHolder(TransactionId id) {
+        return locks.values().stream().anyMatch(lock -> id.value().equals(lock.transaction()));
+    }
+
     synchronized void releaseCompletionLock(TransactionId saga) {
         locks.values()
                 .removeIf(lock -> lock.name().startsWith(CompletionLock.PREFIX)

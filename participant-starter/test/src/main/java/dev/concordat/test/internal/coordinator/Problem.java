@@ -2,7 +2,6 @@ package dev.concordat.test.internal.coordinator;
 
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionView;
-import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +31,9 @@ final class Problem extends RuntimeException {
         return requireNotAborted(view, Optional.empty());
     }
 
-    static TransactionView requireNotAborted(TransactionView view, Optional<String> mismatch) {
+    static TransactionView requireNotAborted(TransactionView view, Optional<String> cause) {
         if (view.reason() != null) {
-            String detail = mismatch.map(ReceiptsHeader.MISMATCH_PREFIX::concat).orElse("The transaction is aborted.");
+            String detail = cause.orElse("The transaction is aborted.");
             throw new Problem(409, "transaction-aborted", detail, view.reason());
         }
         return view;

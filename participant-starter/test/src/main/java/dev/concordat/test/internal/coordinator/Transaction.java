@@ -9,7 +9,10 @@ import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.CallCount;
+import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +37,8 @@ final class Transaction {
     private @Nullable Decision decision;
     private @Nullable AbortReason reason;
     private @Nullable Instant decidedAt;
-    private @Nullable String mismatch;
+    private @Nullable String cause;
+    private @Nullable Calls calls;
 
     enum Kind {
         ORDINARY,
@@ -105,24 +110,70 @@ final class Transaction {
                 branch -> Objects.requireNonNull(branches.get(branch.id())).recordVote(branch.vote()));
     }
 
-    /** Compares the votes with the initiator's receipts, and returns whether they match. */
-    synchronized boolean checkReceipts(Map<BranchId, Long> receipts) {
-        mismatch = branches.values().stream()
-                .flatMap(branch -> branch.findMismatch(receipts).stream())
-                .findFirst()
-                .orElse(null);
-        return mismatch == null;
+    synchronized String issueTicket() {
+        calls = new Calls();
+        return calls.ticket();
     }
 
-    synchronized Optional<String> mismatch() {
-        return Optional.ofNullable(mismatch);
+    synchronized boolean hasTicket(String ticket) {
+        return calls != null && calls.ticket().equals(ticket);
+    }
+
+    /** Counts a call with the ticket once, and adds its branches. */
+    synchronized void report(String call, List<Branch> listed, Map<BranchId, Long> receipts) {
+        Calls reported = Objects.requireNonNull(calls);
+        if (decision != null) {
+            throw Problem.conflict("transaction-decided", "The transaction is already decided.");
+        }
+        if (!reported.contains(call)) {
+            merge(listed);
+            reported.add(call, receipts);
+        }
+    }
+
+    /** Returns why a commit that expects this many calls must abort, if it must. Throws if the request decides nothing. */
+    synchronized Optional<String> findMiscount(@Nullable Integer expected) {
+        int reported = calls == null ? 0 : calls.count();
+        if (expected == null ? reported == 0 || decision != null : decision == Decision.ABORT) {
+            return Optional.empty();
+        }
+        if (expected == null) {
+            throw Problem.invalid(CallCount.MISSING);
+        }
+        if (expected != reported && decision != null) {
+            throw Problem.conflict("transaction-committed", CallCount.conflict(expected, reported));
+        }
+        if (calls == null && decision == null) {
+            throw Problem.invalid("The transaction was begun without a context, so its calls are not counted.");
+        }
+        return expected == reported ? Optional.empty() : Optional.of(CallCount.mismatch(expected, reported));
+    }
+
+    /** Returns why the votes do not match the initiator's receipts, or those of the reported calls. */
+    synchronized Optional<String> findMismatch(Map<BranchId, Long> receipts) {
+        Map<BranchId, Long> totals = new HashMap<>(receipts);
+        totals.putAll(calls == null ? Map.of() : calls.receipts());
+        return branches.values().stream()
+                .flatMap(branch -> branch.findMismatch(totals).stream())
+                .findFirst()
+                .map(ReceiptsHeader.MISMATCH_PREFIX::concat);
+    }
+
+    /** Records why the transaction is about to be aborted, unless it is decided. */
+    synchronized void setCause(String text) {
+        cause = decision == null ? text : cause;
+    }
+
+    synchronized Optional<String> cause() {
+        return Optional.ofNullable(cause);
     }
 
     /** Decides to abort for the reason, or to commit without one. Returns false if the transaction was decided before. */
-    synchronized boolean decide(@Nullable AbortReason abort) {
+    synchronized boolean decide(Supplier<@Nullable AbortReason> findAbort) {
         if (decision != null) {
             return false;
         }
+        AbortReason abort = findAbort.get();
         decision = abort == null ? Decision.COMMIT : Decision.ABORT;
         reason = abort;
         decidedAt = Instant.now();

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the routes that begin, decide and query transactions. */
 final class TransactionRoutes {
@@ -28,17 +29,15 @@ final class TransactionRoutes {
     private final Transactions transactions;
     private final Faults faults;
 
+    /** The field of a commit that {@link CommitRequest} has no component for. */
+    record Count(@Nullable Integer calls) {}
+
     TransactionRoutes(Transactions transactions, Faults faults) {
         this.transactions = transactions;
         this.faults = faults;
     }
 
     void addTo(Router router) {
-        router.add(
-                "POST",
-                "/v1/transactions",
-                request ->
-                        new Response(201, transactions.begin(Transactions.newId(), request.body(BeginRequest.class))));
         router.add("GET", "/v1/transactions/*", request -> transactions
                 .get(id(request))
                 .view());
@@ -50,7 +49,11 @@ final class TransactionRoutes {
         router.add(
                 "POST",
                 "/v1/transactions/*/commit",
-                request -> commit(id(request), request.body(CommitRequest.class), receipts(request)));
+                request -> commit(
+                        id(request),
+                        request.body(CommitRequest.class),
+                        receipts(request),
+                        request.body(Count.class).calls()));
         router.add("POST", "/v1/transactions/*/abort", this::abort);
         router.add("POST", "/v1/commits", this::commitAll);
         router.add("POST", "/v1/outcomes", this::outcomes);
@@ -71,7 +74,8 @@ final class TransactionRoutes {
         return new Response(isNew ? 201 : 200, transaction.view());
     }
 
-    private Response commit(TransactionId id, CommitRequest request, Map<BranchId, Long> receipts)
+    private Response commit(
+            TransactionId id, CommitRequest request, Map<BranchId, Long> receipts, @Nullable Integer calls)
             throws InterruptedException {
         // The starter repeats a commit in order to wait for its completion; that is not the next commit.
         Faults.Commit fault = transactions.isDecided(id) ? null : faults.nextCommit();
@@ -80,10 +84,10 @@ final class TransactionRoutes {
         }
         TransactionView view = fault == Faults.Commit.ABORT
                 ? transactions.abort(id, request.branches())
-                : transactions.commit(id, request, receipts);
+                : transactions.commit(id, request, receipts, calls);
         return fault == Faults.Commit.LOSE_RESPONSE
                 ? LOST
-                : Response.ok(Problem.requireNotAborted(view, transactions.mismatch(id)));
+                : Response.ok(Problem.requireNotAborted(view, transactions.cause(id)));
     }
 
     private CommitsResponse commitAll(Router.Request request) throws InterruptedException {
@@ -94,7 +98,8 @@ final class TransactionRoutes {
                 response = commit(
                         TransactionId.parse(item.transaction()),
                         new CommitRequest(null, item.branches(), null),
-                        ReceiptsHeader.parse(item.receipts(), null));
+                        ReceiptsHeader.parse(item.receipts(), null),
+                        null);
             } catch (Problem problem) {
                 response = problem.response();
             }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides transactions. Unlike a real coordinator it forgets none, and responds only after trying phase two. Thread-safe. */
@@ -84,6 +85,10 @@ public final class Transactions {
         return transaction;
     }
 
+    Optional<Transaction> find(TransactionId id) {
+        return all.containsKey(id) ? Optional.of(get(id)) : Optional.empty();
+    }
+
     boolean isDecided(TransactionId id) {
         return all.containsKey(id) && get(id).decision() != null;
     }
@@ -96,22 +101,44 @@ public final class Transactions {
     /** Decides to commit if all branches agree, and returns the transaction with either decision. */
     public TransactionView commit(TransactionId id, CommitRequest request, Map<BranchId, Long> receipts)
             throws InterruptedException {
+        return commit(id, request, receipts, null);
+    }
+
+    /** {@code calls} is the number of reported calls that the commit must contain, if the caller has given one. */
+    TransactionView commit(
+            TransactionId id, CommitRequest request, Map<BranchId, Long> receipts, @Nullable Integer calls)
+            throws InterruptedException {
         List<Branch> branches = branches(request.branches());
-        Transaction transaction = request.branches() == null ? get(id) : getOrCreate(id);
+        Transaction transaction = request.branches() == null || calls != null ? get(id) : getOrCreate(id);
+        Optional<String> miscount = transaction.findMiscount(calls);
         transaction.merge(branches);
+        miscount.ifPresent(cause -> refuse(transaction, cause));
         if (transaction.decision() == null) {
             Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
             AbortReason failure = dispatcher.collectVotes(transaction, timeout);
-            decide(
-                    transaction,
-                    failure != null || transaction.checkReceipts(receipts) ? failure : AbortReason.VOTE_REFUSED);
+            decide(transaction, () -> {
+                // A call may have been reported during the voting round.
+                Optional<String> cause = failure != null
+                        ? Optional.empty()
+                        : transaction.findMiscount(calls).or(() -> transaction.findMismatch(receipts));
+                cause.ifPresent(transaction::setCause);
+                return cause.isPresent() ? AbortReason.VOTE_REFUSED : failure;
+            });
         }
         return awaitPhaseTwo(transaction, COMMIT_WAIT);
     }
 
-    /** Returns why the votes did not match the receipts of a commit, if that has aborted the transaction. */
-    public Optional<String> mismatch(TransactionId id) {
-        return get(id).mismatch();
+    /** Aborts an undecided transaction with the reason {@code vote-refused}. */
+    void refuse(Transaction transaction, String cause) {
+        decide(transaction, () -> {
+            transaction.setCause(cause);
+            return AbortReason.VOTE_REFUSED;
+        });
+    }
+
+    /** Returns the cause of an abort that the reason alone does not explain, such as a mismatch of receipts. */
+    public Optional<String> cause(TransactionId id) {
+        return get(id).cause();
     }
 
     /** Decides to abort unless the transaction is committed, and returns the transaction with either decision. */
@@ -173,11 +200,16 @@ public final class Transactions {
         return List.copyOf(all.values());
     }
 
-    private void decide(Transaction transaction, @Nullable AbortReason abort) {
+    private void decide(Transaction transaction, AbortReason abort) {
+        decide(transaction, () -> abort);
+    }
+
+    /** {@code findAbort} returns null to commit. No call is reported between it and the decision. */
+    private void decide(Transaction transaction, Supplier<@Nullable AbortReason> findAbort) {
         gate.lock();
         try {
-            if (transaction.decide(abort)) {
-                dispatcher.deliver(transaction, abort == null ? Decision.COMMIT : Decision.ABORT);
+            if (transaction.decide(findAbort)) {
+                dispatcher.deliver(transaction, Objects.requireNonNull(transaction.decision()));
             }
         } finally {
             gate.unlock();
