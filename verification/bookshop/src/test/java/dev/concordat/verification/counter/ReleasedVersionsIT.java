@@ -3,6 +3,7 @@ package dev.concordat.verification.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.verification.restcaller.PlainCaller;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
@@ -39,8 +40,11 @@ class ReleasedVersionsIT {
     /** The last release whose starter knows only one cluster. */
     private static final String SINGLE_CLUSTER_RELEASE = "0.2";
 
+    /** A plain REST caller needs them of every holder. */
+    private static final String FIRST_WITH_RECEIPTS = "0.6";
+
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "0.6").split(","));
+        return Stream.of(System.getProperty("releases", "0.7").split(","));
     }
 
     @ParameterizedTest
@@ -149,12 +153,34 @@ class ReleasedVersionsIT {
                     awaitValue(counters, ++commits);
                 }
             }
+            if (prefix.equals("upgraded") && version.compareTo(FIRST_WITH_RECEIPTS) >= 0) {
+                JavaProcess sibling = start(current, counters.getFirst(), coordinator);
+                ServiceProcess.awaitReady(sibling);
+                assertPlainCallerWorks(coordinator, older, sibling, newer);
+                awaitValue(counters, commits + 2);
+            }
             for (CounterDatabase counter : counters) {
                 await().atMost(LIMIT)
                         .untilAsserted(() -> assertThat(SharedServers.statuses(coordinator, counter.participant()))
                                 .containsOnly("committed", "aborted"));
             }
         }
+    }
+
+    /** The released instance becomes the holder as a nested callee, and its upgraded sibling forwards a call to it. */
+    private static void assertPlainCallerWorks(
+            URI coordinator, JavaProcess older, JavaProcess sibling, JavaProcess newer) {
+        PlainCaller caller = PlainCaller.begin(coordinator);
+
+        assertThat(caller.call(older.url() + "/increment").status()).isEqualTo(400);
+        assertThat(List.of(
+                        caller.callAsync(newer.url() + "/commit", "[\"" + older.url() + "\"]")
+                                .join(),
+                        caller.call(sibling.url() + "/increment"),
+                        caller.call(newer.url() + "/increment"),
+                        caller.commit(3)))
+                .allSatisfy(response ->
+                        assertThat(response.status()).as(response.body()).isEqualTo(200));
     }
 
     /** Starts a service with a long grace period, so that recovery cannot hide an undelivered phase two. */

@@ -92,6 +92,7 @@ class SignedCallsIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void releasedStarterAcceptsSignedCallsAndItsOwnNeedTheTransitionalSetting() throws Exception {
         try (ScriptServices released = new ScriptServices(Release.of("0.6"), servers.coordinator())) {
             Database olderRows = withItems(servers.createDatabase("signed_older"));
