@@ -1104,7 +1104,9 @@ paths:
       - Transactions
       summary: Begin a transaction with a new id
       description: "The default timeout is PT60S, and the maximum is the cluster's\
-        \ max-lifetime. A transaction that is not committed in time is aborted."
+        \ max-lifetime. A transaction that is not committed in time is aborted. Send\
+        \ the context of the response as the header Concordat-Transaction with each\
+        \ call to a service."
       operationId: begin
       requestBody:
         content:
@@ -1117,7 +1119,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/TransactionView"
+                $ref: "#/components/schemas/BegunView"
         default:
           description: a problem; its type ends in the slug
           content:
@@ -1258,14 +1260,45 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/transactions/{id}/calls:
+    post:
+      tags:
+      - Participants
+      summary: Report a call with a ticket before responding to it
+      description: "Sent by a service, not by its caller. Idempotent for a call id.\
+        \ A report with a veto aborts the transaction, and gets 409."
+      operationId: reportCall
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CallReport"
+        required: true
+      responses:
+        "204":
+          description: "the call is counted, durably"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/transactions/{id}/commit:
     post:
       tags:
       - Transactions
       summary: Decide to commit
-      description: "The given branches are added to those enlisted; with them, no\
-        \ earlier begin or enlist request is needed. Idempotent: the same body always\
-        \ gets the same response."
+      description: "A caller that has sent the context with its calls gives their\
+        \ number as calls. The transaction commits with exactly that many, or aborts.\
+        \ Any given branches are added to those enlisted; with them, no earlier begin\
+        \ or enlist request is needed. Idempotent: the same body always gets the same\
+        \ response."
       operationId: commit
       parameters:
       - name: Concordat-Receipts
@@ -1355,6 +1388,38 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/TransactionView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/transactions/{id}/ticket:
+    post:
+      tags:
+      - Participants
+      summary: Check the ticket of a call before handling it
+      description: "Sent by a service, not by its caller. It stores nothing."
+      operationId: checkTicket
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TicketRequest"
+        required: true
+      responses:
+        "200":
+          description: "the transaction is active, and the ticket is its own"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TicketView"
         default:
           description: a problem; its type ends in the slug
           content:
@@ -1859,6 +1924,69 @@ components:
         timeout:
           type: string
           format: duration
+    BegunView:
+      type: object
+      properties:
+        transaction:
+          type: string
+        name:
+          type: string
+        status:
+          type: string
+        decision:
+          type: string
+        reason:
+          type: string
+        createdAt:
+          type: string
+          format: date-time
+        deadline:
+          type: string
+          format: date-time
+        decidedAt:
+          type: string
+          format: date-time
+        completedAt:
+          type: string
+          format: date-time
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchView"
+        timeline:
+          type: array
+          items:
+            $ref: "#/components/schemas/TimelineEvent"
+        summary:
+          type: boolean
+        trace:
+          type: string
+        saga:
+          type: boolean
+        context:
+          type: string
+          description: The value for the header Concordat-Transaction of each call.
+            Keep it secret. It is absent while a node of the cluster runs a version
+            before 0.8
+    TicketRequest:
+      type: object
+      properties:
+        ticket:
+          type: string
+    TicketView:
+      type: object
+      properties:
+        name:
+          type: string
+        timeLeft:
+          type: string
+          format: duration
+        locked:
+          type: boolean
+        holders:
+          type: array
+          items:
+            type: string
     NoContent: {}
     BranchRequest:
       type: object
@@ -1878,6 +2006,11 @@ components:
     CommitRequest:
       type: object
       properties:
+        calls:
+          type: integer
+          format: int32
+          description: The number of successful calls that carried the context. A
+            repeated call counts once
         timeout:
           type: string
           format: duration
@@ -1886,6 +2019,23 @@ components:
           items:
             $ref: "#/components/schemas/BranchRequest"
         await:
+          type: string
+    CallReport:
+      type: object
+      properties:
+        ticket:
+          type: string
+        call:
+          type: string
+        participant:
+          type: string
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchRequest"
+        receipts:
+          type: string
+        veto:
           type: string
     ResolveRequest:
       type: object
@@ -2443,16 +2593,16 @@ components:
       type: object
       description: "RFC 9457. The type is /concordat/problems/ and one of invalid-request\
         \ (400), id-from-the-future (400), unauthenticated (401), forbidden (403),\
-        \ url-not-allowed (403), foreign-origin (403), not-found (404), transaction-unknown\
-        \ (404), branch-unknown (404), lock-not-held (404), history-off (404), method-not-allowed\
-        \ (405), not-acceptable (406), transaction-aborted (409), transaction-committed\
-        \ (409), transaction-decided (409), branch-conflict (409), saga-conflict (409),\
-        \ membership-conflict (409), database-conflict (409), not-resolvable (409),\
-        \ lock-held (409), lock-lost (409), outcome-forgotten (410), too-large (413),\
-        \ unsupported-media-type (415), foreign-host (421), rate-limited (429), internal-error\
-        \ (500), unavailable (503), overloaded (503), votes-pending (503), cut-unavailable\
-        \ (503), history-unavailable (503), outcome-unknown (504). This node explains\
-        \ it there."
+        \ invalid-ticket (403), url-not-allowed (403), foreign-origin (403), not-found\
+        \ (404), transaction-unknown (404), branch-unknown (404), lock-not-held (404),\
+        \ history-off (404), method-not-allowed (405), not-acceptable (406), transaction-aborted\
+        \ (409), transaction-committed (409), transaction-decided (409), branch-conflict\
+        \ (409), saga-conflict (409), membership-conflict (409), database-conflict\
+        \ (409), not-resolvable (409), lock-held (409), lock-lost (409), outcome-forgotten\
+        \ (410), too-large (413), unsupported-media-type (415), foreign-host (421),\
+        \ rate-limited (429), internal-error (500), unavailable (503), overloaded\
+        \ (503), votes-pending (503), cut-unavailable (503), history-unavailable (503),\
+        \ outcome-unknown (504). This node explains it there."
       properties:
         type:
           type: string
