@@ -1,7 +1,7 @@
 ------------------------------ MODULE Concordat ------------------------------
 (* Models one global transaction, from its first call until it is forgotten,  *)
 (* in a replicated log that can lose its leader. Terms are defined in         *)
-(* docs/concepts/glossary.md and the rules R1 to R10 in docs/internals.       *)
+(* glossary.md and the rules R1 to R10 in protocol.md.                        *)
 (* actions.txt maps each action to the code.                                  *)
 (*                                                                            *)
 (* Messages are a set that only grows: a message may arrive late, in any      *)

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks the liveness properties of rules.md after healing, each with its own time limit. The limits count from when
+ * Checks the liveness properties of protocol.md after healing, each with its own time limit. The limits count from when
  * there is a leader. The time until then is L4, and is random in this model.
  */
 final class LivenessChecks {

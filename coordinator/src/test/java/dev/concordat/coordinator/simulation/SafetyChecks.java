@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the properties of rules.md at each event that could violate them. The oracle of the random runs verifies the
+ * Checks the properties of protocol.md at each event that could violate them. The oracle of the random runs verifies the
  * log's decisions and replies; this class adds the observations of databases, participants and callers.
  */
 final class SafetyChecks {

@@ -238,7 +238,7 @@ class CitationTest {
     /** Returns the names in the first table column of the pages that define them. */
     private static Set<String> defined() throws IOException {
         Set<String> names = new TreeSet<>();
-        for (String page : List.of("internals/rules.md", "internals/protocol.md", "../verification/fault-matrix.txt")) {
+        for (String page : List.of("internals/protocol.md", "../verification/fault-matrix.txt")) {
             Matcher first =
                     Pattern.compile("(?m)^\\| ([A-Z][0-9][^|]*) \\|").matcher(Files.readString(DOCS.resolve(page)));
             while (first.find()) {

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.transaction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Signals that a property of rules.md is violated. No other exception counts as a violation. */
+/** Signals that a property of protocol.md is violated. No other exception counts as a violation. */
 public final class PropertyViolation extends AssertionError {
 
     private static final long serialVersionUID = 1L;

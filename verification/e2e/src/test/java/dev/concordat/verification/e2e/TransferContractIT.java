@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the sample bank against its contract (contract.md 5). */
+/** Tests the sample bank against the requests in the demo's README. */
 @ExtendWith(SampleExtension.class)
 class TransferContractIT {
 
