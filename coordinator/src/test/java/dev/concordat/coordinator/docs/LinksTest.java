@@ -108,6 +108,17 @@ class LinksTest {
     }
 
     @Test
+    void indexLinksToEveryPage() {
+        Path index = DOCS.resolve("README.md");
+
+        assertThat(matches(LINK, rendered(index)).map(link -> DOCS.resolve(link.group(1))))
+                .containsAll(markdown()
+                        .filter(page -> page.startsWith(DOCS) && !page.startsWith(DOCS.resolve("adr")))
+                        .filter(page -> !page.equals(index))
+                        .toList());
+    }
+
+    @Test
     void alertsMessagesAndCommentsCiteExistingPagesAndHeadings() {
         List<String> broken = new ArrayList<>();
         for (Path file : files) {

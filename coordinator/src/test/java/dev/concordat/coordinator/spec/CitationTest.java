@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,14 @@ class CitationTest {
     /** Matches a row whose behaviour, after the first cell, is to participate or to be rejected. */
     private static final Pattern CLAIM = Pattern.compile(
             " \\| .*\\b(participates?|reject(s|ed)|refuse[sd]|fails?|aborts?|rolled back|a branch|stored|works?)\\b");
+
+    /** The pages other than the compatibility page that have sections in the list of tests. */
+    private static final List<String> PAGES_WITH_CLAIMS = List.of(
+            "concepts/differences.md",
+            "features/messages.md",
+            "using/early-prepare.md",
+            "using/events-and-caches.md",
+            "using/independent-transactions.md");
 
     /** Matches a type name of several words at the start of a code span, or a test in a Maven command. */
     private static final Pattern TYPE = Pattern.compile("(?:`@?|-D(?:it\\.)?test=)([A-Z][a-z0-9]+[A-Z]\\w*)\\b(?!\\*)");
@@ -152,7 +161,12 @@ class CitationTest {
     @Test
     void everyClaimOfCompatibilityNamesATest() throws IOException {
         Map<String, String> tests = sections(ROOT.resolve("verification/compatibility-tests.md"));
-        Map<String, String> claims = sections(DOCS.resolve("reference/compatibility.md"));
+        Map<String, String> claims = new HashMap<>();
+        for (String page : PAGES_WITH_CLAIMS) {
+            claims.putAll(sections(DOCS.resolve(page)));
+        }
+        claims.keySet().retainAll(tests.keySet());
+        claims.putAll(sections(DOCS.resolve("reference/compatibility.md")));
 
         assertThat(claims.keySet()).containsAll(tests.keySet());
         claims.forEach((title, section) -> {

@@ -7,16 +7,16 @@ import java.util.Set;
 
 /** Code that the generator avoids. Each is a difference from a monolith, and quotes the line of the manual that states it. */
 enum Exemption {
-    JPA_CHANGE_WITHOUT_TRANSACTION("start/spring-boot.md", "A callee's JPA changes need its own `@Transactional`"),
-    LAZY_LOAD_WITHOUT_TRANSACTION("using/single-transaction.md", "A lazy load needs `@Transactional` or open-in-view"),
-    WRITE_IN_READ_ONLY_TRANSACTION("start/spring-boot.md", "A callee's `readOnly` applies"),
-    UNCOMMITTED_WRITE("using/single-transaction.md", "A write or lock that is closed without a commit aborts"),
-    CALL_BACK_SHARES_ENTITIES("start/spring-boot.md", "A call back does not see unflushed JPA changes"),
-    CALL_BACK_OUTDATES_ENTITIES("using/single-transaction.md", "the starter refuses the context's later updates"),
-    JPA_DUPLICATE_KEY("using/single-transaction.md", "JPA flushes at the end of each local transaction"),
+    JPA_CHANGE_WITHOUT_TRANSACTION("concepts/differences.md", "A callee's JPA changes need its own `@Transactional`"),
+    LAZY_LOAD_WITHOUT_TRANSACTION("concepts/differences.md", "A lazy load needs `@Transactional` or open-in-view"),
+    WRITE_IN_READ_ONLY_TRANSACTION("concepts/differences.md", "A callee's `readOnly` applies"),
+    UNCOMMITTED_WRITE("using/transactions.md", "A write or lock that is closed without a commit aborts"),
+    CALL_BACK_SHARES_ENTITIES("concepts/differences.md", "A call back does not see unflushed JPA changes"),
+    CALL_BACK_OUTDATES_ENTITIES("using/transactions.md", "the starter refuses the context's later updates"),
+    JPA_DUPLICATE_KEY("concepts/differences.md", "JPA flushes at the end of each local transaction"),
     READ_OF_A_LISTENERS_WRITE(
-            "start/spring-boot.md", "A callee's `BEFORE_COMMIT` listener runs when its own work ends"),
-    CHANGE_WITHOUT_EVICTION("using/single-transaction.md", "store nothing that the transaction may have written");
+            "concepts/differences.md", "A callee's `BEFORE_COMMIT` listener runs when its own work ends"),
+    CHANGE_WITHOUT_EVICTION("using/events-and-caches.md", "store nothing that the transaction may have written");
 
     final String page;
     final String line;

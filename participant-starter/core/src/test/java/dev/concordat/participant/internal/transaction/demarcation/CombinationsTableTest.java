@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Generates the table of combinations from the rules. {@code -Dcombinations.write} updates the page. */
 class CombinationsTableTest {
 
-    private static final Path PAGE = Path.of("../../docs/using/annotation.md");
+    private static final Path PAGE = Path.of("../../docs/using/transactions.md");
     private static final Pattern TABLE = Pattern.compile("(?<=CombinationsTableTest -->\n)(\\|.*\n)+");
     private static final TransactionId ID = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
 
