@@ -88,27 +88,27 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             run(request, wrapped, response, chain);
             return;
         }
-        wrapped = open(request, response);
-        if (wrapped != null) {
-            run(new BranchesRequest(request, wrapped), wrapped, wrapped, chain);
+        BranchesRequest opened = open(request, response);
+        if (opened != null) {
+            run(opened, opened.response(), opened.response(), chain);
         }
     }
 
     /** Returns null if the request belongs to a snapshot that another instance holds. */
-    private @Nullable BranchesResponse openReadOnly(HttpServletRequest request, HttpServletResponse response)
+    private @Nullable BranchesRequest openReadOnly(HttpServletRequest request, HttpServletResponse response)
             throws IOException, CallRejectedException {
         IncomingCall call = calls.openReadOnly(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
         Optional<SnapshotHeader> snapshot = call.scope().snapshot();
         Optional<HolderLocator.Holder> holder = snapshot.flatMap(calls::findSnapshotHolder);
         if (holder.isEmpty()) {
-            return new BranchesResponse(response, call, ResponseGate.OPEN);
+            return new BranchesRequest(request, new BranchesResponse(response, call, ResponseGate.OPEN));
         }
         forwarder.forwardOrReject(request, response, snapshot.orElseThrow(), holder.get());
         return null;
     }
 
     /** Returns null if the request was forwarded or rejected. */
-    private @Nullable BranchesResponse open(HttpServletRequest request, HttpServletResponse response)
+    private @Nullable BranchesRequest open(HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         String value = request.getHeader(TransactionHeader.NAME);
         try {
@@ -117,7 +117,9 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             }
             if (tickets != null && TicketContext.isIn(value)) {
                 TicketCall ticket = tickets.accept(value);
-                return open(request, response, ticket.header(), ticket.parameters(), ticket);
+                HttpServletRequest ordinary =
+                        new TicketlessRequest(request, ticket.parameters().format(ticket.header()));
+                return open(ordinary, response, ticket.header(), ticket.parameters(), ticket);
             }
             TransactionHeader header = calls.accept(value);
             CallParameters parameters = CallParameters.parse(value).forRequest(request.getMethod());
@@ -131,7 +133,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         }
     }
 
-    private @Nullable BranchesResponse open(
+    private @Nullable BranchesRequest open(
             HttpServletRequest request,
             HttpServletResponse response,
             TransactionHeader header,
@@ -145,14 +147,13 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         if (isOnUnverifiedRoute(request)) {
             call.markRouteUnverified();
         }
-        String value = request.getHeader(TransactionHeader.NAME);
-        if (Signatures.isSigned(value) || TicketContext.isIn(value)) {
+        if (request instanceof TicketlessRequest || Signatures.isSigned(request.getHeader(TransactionHeader.NAME))) {
             call.markSignedFor(request.getServerName());
         }
         if (SAFE_METHODS.contains(request.getMethod())) {
             call.markSafe();
         }
-        return new BranchesResponse(response, call, gate);
+        return new BranchesRequest(request, new BranchesResponse(response, call, gate));
     }
 
     /** Uses the container's request, because a wrapper may report the address of a proxy's client. */

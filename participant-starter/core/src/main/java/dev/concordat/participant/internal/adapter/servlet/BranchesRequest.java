@@ -22,6 +22,10 @@ final class BranchesRequest extends HttpServletRequestWrapper {
         this.response = response;
     }
 
+    BranchesResponse response() {
+        return response;
+    }
+
     @Override
     public AsyncContext startAsync() {
         return startAsync(this, response);

@@ -15,6 +15,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.ClusterIds;
 import dev.concordat.protocol.internal.TicketContext;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -65,6 +66,18 @@ class TicketFaultsTest {
 
         assertThat(response.getStatus()).isEqualTo(409);
         assertThat(response.getContentAsString()).contains("transaction-aborted", "the cause");
+    }
+
+    @Test
+    void handlerSeesAnOrdinaryContextInsteadOfTheTicket() throws Exception {
+        FilterChain echo = (request, out) ->
+                out.getWriter().write(((HttpServletRequest) request).getHeader(TransactionHeader.NAME));
+
+        String seen = call(echo, VALID, COUNTED).getContentAsString();
+
+        assertThat(seen).doesNotContain("ticket");
+        assertThat(coordinator.decisions().get(1).body())
+                .contains("\"call\":\"" + TransactionHeader.parse(seen).branch());
     }
 
     @Test
