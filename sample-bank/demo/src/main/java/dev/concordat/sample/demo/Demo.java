@@ -101,6 +101,8 @@ final class Demo {
         String coordinator = stack.coordinators().getFirst().url().toString();
         terminal.line("curl '" + coordinator + "/v1/transactions?limit=1'");
         terminal.line("curl " + coordinator + "/v1/cluster");
+        terminal.heading("The same transfer without the transfer service, as a plain REST caller (needs jq):");
+        printPlainTransfer(coordinator, stack);
         terminal.line("");
         terminal.line("Web console: " + coordinator + "/console");
         terminal.line("");
@@ -109,6 +111,19 @@ final class Demo {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void printPlainTransfer(String coordinator, Stack stack) {
+        """
+        begun=$(curl -sS -X POST %1$s/v1/transactions)
+        context="Concordat-Transaction: $(jq -r .context <<<"$begun")"
+        json='Content-Type: application/json'
+        curl -sS -H "$context" -H "$json" -d '{"amount":"-10.00"}' %2$s/accounts/7/entries
+        curl -sS -H "$context" -H "$json" -d '{"amount":"10.00"}' %3$s/accounts/12/entries
+        curl -sS -H "$json" -d '{"calls":2}' %1$s/v1/transactions/$(jq -r .transaction <<<"$begun")/commit
+        """.formatted(coordinator, stack.bankA().url(), stack.bankB().url())
+                .lines()
+                .forEach(terminal::line);
     }
 
     /** Deletes the logs of the previous run. */

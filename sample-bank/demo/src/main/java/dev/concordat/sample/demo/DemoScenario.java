@@ -1,6 +1,7 @@
 package dev.concordat.sample.demo;
 
 import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.stack.DirectTransfers;
 import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Findings;
 import dev.concordat.verification.stack.Load;
@@ -28,6 +29,7 @@ final class DemoScenario {
     private final Stack stack;
     private final DemoSettings settings;
     private final Terminal terminal;
+    private final DirectTransfers direct;
     private final Load load;
     private final TotalReads consistentReads;
     private final TotalReads plainReads;
@@ -36,7 +38,11 @@ final class DemoScenario {
         this.stack = stack;
         this.settings = settings;
         this.terminal = terminal;
-        this.load = new Load(stack.transfer().url(), System.nanoTime());
+        this.direct = new DirectTransfers(
+                stack.coordinators().stream().map(JavaProcess::url).toList(),
+                stack.bankA().url(),
+                stack.bankB().url());
+        this.load = new Load(stack.transfer().url(), System.nanoTime(), direct);
         this.consistentReads = TotalReads.consistent(stack.transfer().url());
         this.plainReads = TotalReads.plain(stack.transfer().url());
     }
@@ -114,8 +120,8 @@ final class DemoScenario {
         Findings found = stack.ledgers().audit();
         ReplyCount counts = load.counts();
         Set<String> lost = new TreeSet<>(counts.acknowledged());
-        lost.removeAll(found.recorded());
-        Set<String> unacknowledged = new TreeSet<>(found.recorded());
+        lost.removeAll(found.posted());
+        Set<String> unacknowledged = new TreeSet<>(found.posted());
         unacknowledged.removeAll(counts.acknowledged());
         check("money before", euros(found.initialCents()), true);
         check("money after", euros(found.totalCents()), found.totalCents() == found.initialCents());
@@ -124,6 +130,7 @@ final class DemoScenario {
                 "transfers acknowledged",
                 "%,d".formatted(counts.done()),
                 counts.unsettled().isEmpty());
+        row("of these by plain REST calls", "%,d".formatted(direct.committed().size()), "");
         check("of these not in the ledger", "" + lost.size(), lost.isEmpty());
         check("in the ledger, not acknowledged", "" + unacknowledged.size(), unacknowledged.isEmpty());
         check(
@@ -134,7 +141,8 @@ final class DemoScenario {
                 "balances differing from the ledger",
                 "" + found.wrongBalances().size(),
                 found.wrongBalances().isEmpty());
-        List<String> violations = new ArrayList<>(found.violations());
+        List<String> violations =
+                new ArrayList<>(found.without(direct.committed()).violations());
         violations.addAll(counts.unsettled());
         violations.forEach(violation -> terminal.line(terminal.red(violation)));
         boolean effectsMatch = auditEffects(found.recorded().size());

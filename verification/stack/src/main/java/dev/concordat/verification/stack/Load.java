@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates load on the transfer service. Each client retries with the same Idempotency-Key until it gets a final
@@ -15,16 +16,27 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Load {
 
-    private static final int ACCOUNTS = 100;
+    static final int ACCOUNTS = 100;
+
+    /** One transfer in this many is direct, if there are any. */
+    private static final int DIRECT_SHARE = 5;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final TransferClient client;
     private final ReplyCount counts = new ReplyCount();
     private final long seed;
+    private final @Nullable DirectTransfers direct;
     private final String run = UUID.randomUUID().toString();
 
     /** Creates the load without sending any request. */
     public Load(URI transferService, long seed) {
+        this(transferService, seed, null);
+    }
+
+    /** Creates a load that makes some of its transfers directly at the banks. */
+    public Load(URI transferService, long seed, @Nullable DirectTransfers direct) {
+        this.direct = direct;
         HttpClient http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(2))
@@ -56,7 +68,9 @@ public final class Load {
         String body = body(new Random(seed + number));
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int attempt = 0; System.nanoTime() < deadline; attempt++) {
-            TransferReply reply = sendWithRetry(body, "%s-%d-%d".formatted(run, number, attempt), deadline);
+            TransferReply reply = direct != null && number % DIRECT_SHARE == 0
+                    ? direct.send(new Random(seed + number))
+                    : sendWithRetry(body, "%s-%d-%d".formatted(run, number, attempt), deadline);
             counts.count(reply);
             if (!(reply instanceof TransferReply.Aborted)) {
                 return;

@@ -1,0 +1,117 @@
+package dev.concordat.verification.stack;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+
+/** Makes transfers as a plain REST caller: directly at the two banks, without the transfer service or a starter. Thread-safe. */
+public final class DirectTransfers {
+
+    private static final Duration DECISION_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(2))
+            .build();
+    private final List<URI> coordinators;
+    private final List<URI> banks;
+    private final Set<String> committed = ConcurrentHashMap.newKeySet();
+
+    /** The status is 0 if no response has arrived. */
+    private record Response(int status, JsonNode body) {
+
+        String text(String field) {
+            return body.path(field).asString("");
+        }
+    }
+
+    public DirectTransfers(List<URI> coordinators, URI bankA, URI bankB) {
+        this.coordinators = List.copyOf(coordinators);
+        this.banks = List.of(bankA, bankB);
+    }
+
+    /** Returns the transactions whose commit was acknowledged. */
+    public Set<String> committed() {
+        return new TreeSet<>(committed);
+    }
+
+    /** Makes one attempt at a random transfer. It calls the banks in the transfer service's order, which avoids deadlocks. */
+    TransferReply send(Random random) {
+        Response begun = atCoordinators("", "{\"name\":\"direct transfer\",\"timeout\":\"PT15S\"}");
+        if (begun.status() != 201) {
+            return new TransferReply.Unsettled("no transaction was begun: " + begun);
+        }
+        String transaction = begun.text("transaction");
+        int amount = random.nextInt(1, 200) * (random.nextBoolean() ? 1 : -1);
+        for (URI bank : banks) {
+            HttpRequest.Builder entry = post(
+                    bank.resolve("/accounts/" + random.nextInt(1, Load.ACCOUNTS + 1) + "/entries"),
+                    "{\"amount\":\"" + amount + ".00\"}");
+            Response posted = exchange(entry.header("Concordat-Transaction", begun.text("context")));
+            if (posted.status() != 204) {
+                atCoordinators("/" + transaction + "/abort", "{}");
+                return posted.text("type").endsWith(":insufficient-funds")
+                        ? new TransferReply.Refused()
+                        : new TransferReply.Aborted();
+            }
+            amount = -amount;
+        }
+        return commit(transaction);
+    }
+
+    private TransferReply commit(String transaction) {
+        Response decision = atCoordinators("/" + transaction + "/commit", "{\"calls\":2}");
+        if (decision.status() == 200) {
+            committed.add(transaction);
+            return new TransferReply.Acknowledged(transaction);
+        }
+        return decision.text("type").endsWith("/transaction-aborted")
+                ? new TransferReply.Aborted()
+                : new TransferReply.Unsettled("the commit of " + transaction + " got " + decision);
+    }
+
+    /** Repeats a request at one node after the other until the response is final. */
+    private Response atCoordinators(String path, String body) {
+        long deadline = System.nanoTime() + DECISION_TIMEOUT.toNanos();
+        for (int attempt = 0; ; attempt++) {
+            URI node = coordinators.get(attempt % coordinators.size());
+            Response response = exchange(post(node.resolve("/v1/transactions" + path), body));
+            if ((response.status() > 0 && response.status() < 500) || System.nanoTime() > deadline) {
+                return response;
+            }
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+    }
+
+    private static HttpRequest.Builder post(URI url, String body) {
+        return HttpRequest.newBuilder(url)
+                .timeout(Duration.ofSeconds(20))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+    }
+
+    private Response exchange(HttpRequest.Builder request) {
+        try {
+            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return new Response(response.statusCode(), JsonMapper.shared().readTree(response.body()));
+        } catch (IOException e) {
+            return new Response(0, MissingNode.getInstance());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for a response", e);
+        }
+    }
+}
