@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.log.raft;
 
 import dev.concordat.coordinator.log.Replica;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -9,7 +10,11 @@ import java.util.concurrent.Executors;
  *
  * @param executor runs the tasks that wait for an entry
  */
-record AppendPipeline(AppendBatcher batcher, ForwardingTracker forwardingTracker, ExecutorService executor) {
+record AppendPipeline(
+        AppendBatcher batcher, ForwardingTracker forwardingTracker, DurableAppends appends, ExecutorService executor) {
+
+    /** Maximum delay of a follower's reply. The leader retries automatically before that. */
+    private static final Duration MAX_REPLY_DELAY = Duration.ofSeconds(5);
 
     static AppendPipeline of(RaftOptions options, Replica replica) {
         ExecutorService executor = Executors.newThreadPerTaskExecutor(
@@ -20,6 +25,6 @@ record AppendPipeline(AppendBatcher batcher, ForwardingTracker forwardingTracker
                 forwardingTracker::hasRecentTransactions,
                 options.timing().leaderTimeout(),
                 executor);
-        return new AppendPipeline(batcher, forwardingTracker, executor);
+        return new AppendPipeline(batcher, forwardingTracker, new DurableAppends(MAX_REPLY_DELAY), executor);
     }
 }

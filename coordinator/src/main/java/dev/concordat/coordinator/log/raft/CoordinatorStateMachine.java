@@ -6,6 +6,7 @@ import dev.concordat.coordinator.log.LogEntry;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -24,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -105,21 +107,39 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             super.initialize(server, groupId, storage);
             this.storage = StorageGuard.watch(storage, halt);
             files.init(storage);
+            files.forceInstalled();
             load();
-            LogGapCheck.requireNoGap(
-                    storage.getStorageDir().getCurrentDir().toPath(),
-                    checkpoint.at().getIndex());
+            LogSegments segments = new LogSegments(storage);
+            segments.deleteCoveredBy(checkpoint.at());
+            segments.requireNoGap(checkpoint.at().getIndex());
         });
     }
 
+    /**
+     * Called under the server's lock when a snapshot has been received, just before it replaces the old one and the log.
+     * An exception leaves both in place, and the leader sends the snapshot again.
+     */
     @Override
     public void pause() {
+        RaftServer.Division division = division();
+        RaftLog log = division.getRaftLog();
+        if (log.getFlushIndex() < log.getNextIndex() - 1) {
+            // DurableAppends does not know the entries that this node has appended as the leader.
+            throw new IllegalStateException("the snapshot is rejected until earlier entries have reached the disk");
+        }
+        try {
+            SnapshotDirectories.of(division.getRaftStorage()).forceReceived();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
+    /** Loads an installed snapshot. The {@link Watchdog} expects no progress while the state is {@code STARTING}. */
     @Override
     public void reinitialize() throws IOException {
+        getLifeCycle().transition(LifeCycle.State.STARTING);
         try {
             snapshots.install(() -> {
                 files.forceInstalled();
@@ -129,10 +149,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             halt.halt("the snapshot installed by the leader cannot be loaded", e);
             throw e;
         }
-        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
-            getLifeCycle().transition(LifeCycle.State.STARTING);
-            getLifeCycle().transition(LifeCycle.State.RUNNING);
-        }
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
     private void load() throws IOException {
@@ -242,7 +259,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        DivisionInfo info = info();
+        DivisionInfo info = division().getInfo();
         long term = info.getCurrentTerm();
         try {
             withReplicaLock(() -> replica.notifyLeaderReady(term));
@@ -307,9 +324,9 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         }
     }
 
-    private DivisionInfo info() {
+    private RaftServer.Division division() {
         try {
-            return getServer().join().getDivision(getGroupId()).getInfo();
+            return getServer().join().getDivision(getGroupId());
         } catch (IOException e) {
             throw new IllegalStateException("a running machine has a division", e);
         }

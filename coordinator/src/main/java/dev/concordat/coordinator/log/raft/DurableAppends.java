@@ -6,13 +6,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.function.CheckedSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a follower's reply to the leader until the acknowledged entries are in its log and flushed. Thread-safe.
@@ -22,11 +25,12 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * flush; and entries of a term that a vote has ended meanwhile.
  *
  * <p>While an append is in flight, the log's flush index may still cover entries that the append has truncated. An
- * append therefore stays in flight until Ratis completes it or drops its writes, however long that takes.
+ * append therefore stays in flight until Ratis completes it, however long that takes.
  */
 final class DurableAppends {
 
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
+    private final AtomicLong failures = new AtomicLong();
     private final Duration timeout;
 
     /**
@@ -54,7 +58,6 @@ final class DurableAppends {
     /** An append that was passed to the log. Compared by identity. */
     private static final class InFlight {
         final long firstIndex;
-        final CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
         final CompletableFuture<Void> completion = new CompletableFuture<>();
 
         InFlight(long firstIndex) {
@@ -86,29 +89,36 @@ final class DurableAppends {
         InFlight current = new InFlight(request.getEntries(0).getIndex());
         inFlight.add(current);
         try {
-            var unused = follower.append(request)
-                    .thenApply(current.reply::complete)
-                    .exceptionally(current.reply::completeExceptionally);
-            return current.reply.whenComplete((reply, failure) -> complete(current));
+            return follower.append(request).whenComplete((reply, failure) -> complete(current, failure));
         } catch (IOException | RuntimeException e) {
-            complete(current);
+            complete(current, e);
             throw e;
         }
     }
 
     /**
-     * Installs the last chunk of a snapshot. If that succeeds, Ratis resets the flush index and drops the queued writes
-     * without completing them. No append starts meanwhile, so all appends in flight precede the snapshot.
+     * Runs a step of receiving a snapshot while no append is in flight. Installing a snapshot drops the queued writes,
+     * among them the creation of a segment, and races with the one in progress.
+     *
+     * @throws IOException if appends are in flight
      */
-    synchronized InstallSnapshotReplyProto finishSnapshot(
-            CheckedSupplier<InstallSnapshotReplyProto, IOException> install) throws IOException {
-        InstallSnapshotReplyProto reply = install.get();
-        if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
-            // Ratis sends replies in order, so one that never completes would block all later ones on its connection.
-            inFlight.forEach(append -> append.reply.completeExceptionally(
-                    new IOException("a snapshot superseded the append at index " + append.firstIndex)));
+    synchronized <T> T runExclusively(CheckedSupplier<T, IOException> step) throws IOException {
+        if (!inFlight.isEmpty()) {
+            throw new IOException("the snapshot is rejected until earlier entries have reached the disk");
         }
-        return reply;
+        return step.get();
+    }
+
+    /** Counts an append or a snapshot that failed, unless this node is still starting or belongs to another cluster. */
+    void recordFailure(Throwable failure) {
+        Throwable cause = JavaUtils.unwrapCompletionException(failure);
+        if (!(cause instanceof ServerNotReadyException || cause instanceof GroupMismatchException)) {
+            failures.incrementAndGet();
+        }
+    }
+
+    long failures() {
+        return failures.get();
     }
 
     /** Returns a future that completes when the appends that are now in flight have finished. Never blocks. */
@@ -116,7 +126,10 @@ final class DurableAppends {
         return whenFinishedUpTo(Long.MAX_VALUE);
     }
 
-    private void complete(InFlight append) {
+    private void complete(InFlight append, @Nullable Throwable failure) {
+        if (failure != null) {
+            recordFailure(failure);
+        }
         inFlight.remove(append);
         append.completion.complete(null);
     }

@@ -3,14 +3,12 @@ package dev.concordat.coordinator.log.raft;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -28,13 +26,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * A Ratis RPC type that routes the gRPC services through {@link DurableAppends} and {@link AppendBatcher}, rejects
- * reads on a leader that is not ready, and ignores a deposed leader's members. Ratis instantiates it by class name.
+ * A Ratis RPC type that routes the gRPC services through {@link DurableAppends}, {@link SnapshotReceiver} and
+ * {@link AppendBatcher}, and rejects reads on a leader that is not ready. Ratis instantiates it by class name.
  */
 final class DurableRpc implements RpcType {
-
-    /** Maximum delay of a follower's reply. The leader retries automatically before that. */
-    private static final Duration MAX_REPLY_DELAY = Duration.ofSeconds(5);
 
     @Override
     public String name() {
@@ -50,7 +45,6 @@ final class DurableRpc implements RpcType {
 
         private final RaftTransport transport;
         private final AppendPipeline pipeline;
-        private final DurableAppends appends = new DurableAppends(MAX_REPLY_DELAY);
 
         Factory(Parameters parameters) {
             super(parameters);
@@ -61,17 +55,22 @@ final class DurableRpc implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
             return new EagerCommitAppender(
-                    server, leader, follower, pipeline.forwardingTracker(), appends.whenFinished());
+                    server,
+                    leader,
+                    follower,
+                    pipeline.forwardingTracker(),
+                    pipeline.appends().whenFinished());
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return transport.server(wrap(server, pipeline.batcher(), appends));
+            return transport.server(wrap(server, pipeline.batcher(), pipeline.appends()));
         }
     }
 
     /** Wraps the server in the proxy that handles requests from other nodes. */
     static RaftServer wrap(RaftServer server, AppendBatcher batcher, DurableAppends appends) {
+        SnapshotReceiver snapshots = new SnapshotReceiver(server, appends);
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (self, method, arguments) -> {
                     if (method.getName().equals("appendEntriesAsync")) {
@@ -82,10 +81,7 @@ final class DurableRpc implements RpcType {
                         return batcher.append(server, (RaftClientRequest) arguments[0]);
                     }
                     if (method.getName().equals("installSnapshot")) {
-                        InstallSnapshotRequestProto request = (InstallSnapshotRequestProto) arguments[0];
-                        return request.getSnapshotChunk().getDone()
-                                ? appends.finishSnapshot(() -> installSnapshot(server, request))
-                                : installSnapshot(server, request);
+                        return snapshots.receive((InstallSnapshotRequestProto) arguments[0]);
                     }
                     if (method.getName().equals("readIndexAsync")
                             && isUnreadyLeader(server, (ReadIndexRequestProto) arguments[0])) {
@@ -97,19 +93,6 @@ final class DurableRpc implements RpcType {
                         throw e.getCause();
                     }
                 });
-    }
-
-    /** Ratis rejects the snapshot of a deposed leader, but would still adopt the members that come with it. */
-    private static InstallSnapshotReplyProto installSnapshot(RaftServer server, InstallSnapshotRequestProto request)
-            throws IOException {
-        RaftServer.Division division = server.getDivision(
-                ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
-        return server.installSnapshot(
-                request.getLeaderTerm() < division.getInfo().getCurrentTerm()
-                        ? request.toBuilder()
-                                .clearLastRaftConfigurationLogEntryProto()
-                                .build()
-                        : request);
     }
 
     private static boolean isUnreadyLeader(RaftServer server, ReadIndexRequestProto request) throws IOException {

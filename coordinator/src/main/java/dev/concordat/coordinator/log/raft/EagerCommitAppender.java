@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It sends no entries until the appends that this node received as a follower have finished. One of them may be
  * truncating the log, and until then Ratis counts the leader's new entries as flushed (S5; see ADR 13).
+ *
+ * <p>It sends the snapshot instead of entries that the snapshot has superseded. If a node installs a snapshot while its
+ * log has uncommitted entries beyond it, Ratis also keeps those before it, until the next purge.
  */
 final class EagerCommitAppender extends GrpcLogAppender {
 
@@ -50,6 +54,34 @@ final class EagerCommitAppender extends GrpcLogAppender {
     @Override
     public boolean hasAppendEntries() {
         return appendsAsFollower.isDone() && super.hasAppendEntries();
+    }
+
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        return needsSupersededEntries() || super.shouldInstallSnapshot(hasSnapshot);
+    }
+
+    @Override
+    public @Nullable TermIndex getPrevious(long nextIndex) {
+        @Nullable TermIndex snapshot = supersedingSnapshot(nextIndex - 1);
+        if (snapshot == null) {
+            return super.getPrevious(nextIndex);
+        }
+        return snapshot.getIndex() == nextIndex - 1 ? snapshot : null;
+    }
+
+    private boolean needsSupersededEntries() {
+        return supersedingSnapshot(getFollower().getNextIndex()) != null;
+    }
+
+    /** Returns the snapshot's last entry if the snapshot covers this index and the log contradicts the snapshot. */
+    private @Nullable TermIndex supersedingSnapshot(long index) {
+        @Nullable SnapshotInfo snapshot = getServer().getStateMachine().getLatestSnapshot();
+        if (snapshot == null || index > snapshot.getIndex()) {
+            return null;
+        }
+        @Nullable TermIndex logged = getRaftLog().getTermIndex(snapshot.getIndex());
+        return logged == null || logged.equals(snapshot.getTermIndex()) ? null : snapshot.getTermIndex();
     }
 
     @Override
@@ -104,12 +136,12 @@ final class EagerCommitAppender extends GrpcLogAppender {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
         sendingSnapshot = false;
-        boolean withholdsEntries = !appendsAsFollower.isDone();
+        rewindIfDue();
+        boolean withholdsEntries = !appendsAsFollower.isDone() || needsSupersededEntries();
         if (withholdsEntries && !heartbeat && getHeartbeatWaitTimeMs() > 0) {
             // Each reply wakes this appender, so heartbeats that are not due would follow each other without a pause.
             return null;
         }
-        rewindIfDue();
         long committed = getRaftLog().getLastCommittedIndex();
         boolean conveysCommitIndex = !hasPendingDataRequests();
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || withholdsEntries);

@@ -23,6 +23,7 @@ final class RaftServerStarter {
             RaftOptions options, RaftTransport transport, AppendPipeline pipeline, CoordinatorStateMachine machine)
             throws IOException {
         RaftGroup group = RaftSettings.group(options);
+        new SnapshotDirectories(options.raftDir().resolve(options.groupUuid().toString())).recover();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.node()))
                 .setStateMachineRegistry(id -> machine)

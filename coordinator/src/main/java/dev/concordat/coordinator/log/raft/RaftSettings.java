@@ -34,6 +34,9 @@ final class RaftSettings {
      */
     private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("8MB");
 
+    /** Maximum size of the entries in one message, and so of a single entry. */
+    static final SizeInBytes MAX_BATCH = SizeInBytes.valueOf(4L * EntryCodec.MAX_BYTES);
+
     private RaftSettings() {}
 
     static RaftGroup group(RaftOptions options) {
@@ -134,11 +137,10 @@ final class RaftSettings {
 
     private static void configureLimits(RaftProperties properties) {
         // All limits exceed our largest entry. An append that hits a limit is rejected.
-        SizeInBytes batch = SizeInBytes.valueOf(4L * EntryCodec.MAX_BYTES);
-        // Send snapshots in chunks: a follower keeps one chunk in memory, and a lost chunk is resent on its own.
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_BATCH);
+        // Send snapshots in chunks: a follower keeps only one chunk in memory.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf(EntryCodec.MAX_BYTES));
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, batch);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(8L * EntryCodec.MAX_BYTES));
         RaftServerConfigKeys.Write.setElementLimit(properties, PENDING_APPENDS);
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(64L * EntryCodec.MAX_BYTES));

@@ -114,6 +114,7 @@ public final class RatisLog implements ReplicatedLog {
         this.watchdog = new Watchdog(
                 division,
                 replica::appliedCommands,
+                pipeline.appends()::failures,
                 disk,
                 heap,
                 this::takeSnapshotAsync,

@@ -55,7 +55,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         return new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), at);
     }
 
-    /** Syncs a snapshot received from the leader, which Ratis moves into place without syncing. */
+    /** Syncs the snapshots and their directory, which Ratis moves into place without syncing. */
     void forceInstalled() throws IOException {
         // The inherited getter for the directory returns null.
         Path directory = Objects.requireNonNull(getSnapshotFile(0, 0).toPath().getParent());

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.log.raft;
 
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,9 @@ final class StallDetector {
     private int unflushed;
     private int unapplied;
     private int closed;
+    private int failing;
     private long appliedCommands;
+    private long failures;
 
     /** Counts any applied command as progress, because one entry can have thousands and may block the sampling. */
     void recordAppliedCommands(long total) {
@@ -51,6 +54,17 @@ final class StallDetector {
             appliedCommands = total;
             unapplied = 0;
             missedSamples = 0;
+        }
+    }
+
+    /**
+     * Counts a check in which an append or a snapshot from the leader has failed. No index shows that, because nothing
+     * enters the log. The checks need not be consecutive, since the leader backs off.
+     */
+    void recordFailures(long total) {
+        if (total != failures) {
+            failures = total;
+            failing++;
         }
     }
 
@@ -77,13 +91,18 @@ final class StallDetector {
                     && sample.applied() == before.applied();
             unflushed = flushStalled ? unflushed + 1 : 0;
             unapplied = applyStalled ? unapplied + 1 : 0;
+            if (sample.loading() || (before != null && sample.flushed() != before.flushed())) {
+                failing = 0;
+            }
             previous = sample;
         }
         return progress();
     }
 
     private Progress progress() {
-        int worst = Math.max(Math.max(missedSamples, closed), Math.max(unflushed, unapplied));
+        int worst = IntStream.of(missedSamples, closed, unflushed, unapplied, failing)
+                .max()
+                .orElseThrow();
         if (worst < CHECKS_UNTIL_SUSPECT) {
             return new Progress.Moving();
         }
@@ -105,6 +124,9 @@ final class StallDetector {
         if (worst == unapplied && latest != null) {
             return "entries " + (latest.applied() + 1) + " to " + latest.committed() + " are committed and not applied"
                     + duration;
+        }
+        if (worst == failing) {
+            return "the leader's entries or snapshot could not be stored in " + worst + " checks";
         }
         return worst == closed ? "the log has closed itself" : "the log has not answered" + duration;
     }

@@ -31,6 +31,7 @@ final class Watchdog implements AutoCloseable {
 
     private final RaftServer.Division division;
     private final LongSupplier appliedCommands;
+    private final LongSupplier failures;
     private final DiskMonitor disk;
     private final HeapMonitor heap;
     private final Runnable requestSnapshot;
@@ -46,6 +47,7 @@ final class Watchdog implements AutoCloseable {
     /**
      * Creates a watchdog that is not started yet.
      *
+     * @param failures the number of appends and snapshots from a leader that have failed
      * @param requestSnapshot requests a snapshot and returns immediately
      * @param onLowDisk transfers leadership to a node with free disk space if this node is the leader, and returns
      *     immediately
@@ -53,6 +55,7 @@ final class Watchdog implements AutoCloseable {
     Watchdog(
             RaftServer.Division division,
             LongSupplier appliedCommands,
+            LongSupplier failures,
             DiskMonitor disk,
             HeapMonitor heap,
             Runnable requestSnapshot,
@@ -62,6 +65,7 @@ final class Watchdog implements AutoCloseable {
             Halt halt) {
         this.division = division;
         this.appliedCommands = appliedCommands;
+        this.failures = failures;
         this.membershipCheck = membershipCheck;
         this.disk = disk;
         this.heap = heap;
@@ -116,7 +120,7 @@ final class Watchdog implements AutoCloseable {
     private StallDetector.Sample sample() {
         RaftLog log = division.getRaftLog();
         DivisionInfo info = division.getInfo();
-        boolean loading = division.getStateMachine().getLifeCycleState() != LifeCycle.State.RUNNING;
+        boolean loading = division.getStateMachine().getLifeCycleState() == LifeCycle.State.STARTING;
         // A change of leader holds the lock until a snapshot is loaded, which may take long.
         boolean open = loading ? info.isAlive() : isAliveUnderLock();
         long applied = info.getLastAppliedIndex();
@@ -144,6 +148,7 @@ final class Watchdog implements AutoCloseable {
     private void evaluate() throws InterruptedException {
         Thread.sleep(INTERVAL);
         detector.recordAppliedCommands(appliedCommands.getAsLong());
+        detector.recordFailures(failures.getAsLong());
         StallDetector.Progress progress = detector.evaluate(latestSample.getAndSet(null));
         // The log of a removed node has stopped permanently, and the node stays up to report its removal.
         handleProgress(membershipCheck.isHandlingClose() ? new StallDetector.Progress.Moving() : progress);

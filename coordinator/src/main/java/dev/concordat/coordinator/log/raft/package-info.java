@@ -9,10 +9,16 @@
  *       file. The workaround is a replacement {@code AtomicFileOutputStream} ({@code AtomicFileOutputStreamTest},
  *       {@code PowerCutIT}).
  *   <li>A follower adopts the members from a snapshot that it rejects, and writes them while it applies a new leader's.
- *       The workaround is {@code DurableRpc}, with a temporary file per stream ({@code DeposedLeaderSnapshotTest}).
+ *       The workaround is {@code SnapshotReceiver}, with a temporary file per stream
+ *       ({@code DeposedLeaderSnapshotTest}).
  *   <li>New log segments and installed snapshots are not synced with their directory. The workaround is
  *       {@code StorageGuard} with {@code SnapshotFiles} ({@code StorageGuardTest}).
- *   <li>A gap between snapshot and log is accepted, and nothing is applied afterwards. {@code LogGapCheck} rejects the
+ *   <li>A received snapshot replaces the old one before it is synced, in several steps that a restart does not resume.
+ *       Abandoned transfers stay on the disk. The workaround is {@code SnapshotDirectories}
+ *       ({@code InterruptedInstallationTest}, {@code SnapshotCrashIT}).
+ *   <li>An open segment that ends before the snapshot survives a restart, and every append then fails.
+ *       {@code LogSegments} deletes it ({@code InterruptedInstallationTest}).
+ *   <li>A gap between snapshot and log is accepted, and nothing is applied afterwards. {@code LogSegments} rejects the
  *       start ({@code DamagedDirectoryTest}).
  *   <li>{@code append-entries.compose} acknowledges entries that it dropped. It must stay off
  *       ({@code AcknowledgedAppendTest}).
@@ -20,8 +26,11 @@
  *       {@code DurableRpc} with {@code DurableAppends} ({@code DurableAppendsTest}).
  *   <li>A leader counts new entries as flushed while a truncation of its log is pending. {@code EagerCommitAppender}
  *       sends no entries until it has finished ({@code PendingTruncationTest}).
- *   <li>An installed snapshot drops queued writes and never completes their appends. {@code DurableAppends} fails them
- *       ({@code DroppedAppendTest}).
+ *   <li>An installed snapshot drops queued writes, and the log's writer fails on what is missing. A snapshot is rejected
+ *       until the log is flushed ({@code SnapshotReceiverTest}).
+ *   <li>A log that reaches beyond an installed snapshot is kept whole. If it matches the snapshot, the next append
+ *       fails, so {@code SnapshotReceiver} skips the snapshot. Otherwise a later leader would replicate entries that were
+ *       never committed, so {@code EagerCommitAppender} sends the snapshot instead ({@code SnapshotReceiverTest}).
  *   <li>A deposed leader serves reads if an earlier read confirmed the same commit index. The workaround is a
  *       replacement {@code ReadIndexHeartbeats} ({@code ReadIndexHeartbeatsTest}).
  *   <li>A new leader serves reads without confirming its leadership. {@code LinearizableReader} rejects them until it has applied
@@ -50,6 +59,7 @@
  *   <li>Opening a segment or truncating the log fails. Ratis fails the next entry.
  *   <li>Writing the term, vote or members fails. Ratis logs it and continues.
  *   <li>Loading a snapshot or applying an entry fails. Ratis closes the server.
+ *   <li>A follower keeps failing to store entries or a snapshot. Ratis reports that only to the leader.
  *   <li>Anything else ends one of its threads or closes the server. The node exits at the latest after 10 s without
  *       progress.
  * </ul>
@@ -63,6 +73,7 @@
  *   <li>Check that Ratis still creates its RPC type by name and calls {@code appendEntriesAsync}, that the
  *       package-private methods behind {@code LeaderControl} and {@code StandbyRole} remain, and that stale reads still
  *       reach the addressed node's state machine. {@code RatisRelay} uses them to relay polls.
+ *   <li>Check the directory names and the order of steps that {@code SnapshotDirectories} describes.
  *   <li>Check the defaults that {@code RaftSettings} overrides.
  *   <li>Run {@code mvn -Plong verify} and {@code mvn -Pcrash verify} as root.
  * </ol>

@@ -6,17 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 
@@ -85,30 +87,38 @@ class DurableAppendsTest {
     }
 
     @Test
-    void stopsWaitingForAWriteThatASnapshotDropped() throws IOException {
-        CompletableFuture<AppendEntriesReplyProto> dropped = appends.append(follower, entries(5, 1));
+    void replyFailsIfAnEarlierWriteTakesTooLong() throws IOException {
+        var unused = appends.append(follower, entries(5, 1));
         follower.pending.remove();
         follower.flushed.add(6L);
         CompletableFuture<AppendEntriesReplyProto> waiting = appends.append(follower, entries(6, 1));
+
         follower.respondToNext(AppendResult.SUCCESS, 6);
+
         assertThatThrownBy(waiting::join).hasRootCauseInstanceOf(TimeoutException.class);
-
-        finishSnapshot(InstallSnapshotResult.SUCCESS);
-        assertThat(dropped).isCompletedExceptionally();
-        CompletableFuture<AppendEntriesReplyProto> later = appends.append(follower, entries(6, 1));
-        follower.respondToNext(AppendResult.SUCCESS, 6);
-
-        assertThat(later.join().getMatchIndex()).isEqualTo(6);
     }
 
     @Test
-    void snapshotThatIsNotInstalledLeavesAppendsInFlight() throws IOException {
+    void snapshotIsRejectedWhileAnAppendIsInFlight() throws IOException {
         var unused = appends.append(follower, entries(5, 1));
+        assertThatThrownBy(() -> appends.runExclusively(() -> "installed")).hasMessageContaining("reached the disk");
 
-        finishSnapshot(InstallSnapshotResult.NOT_LEADER);
-        finishSnapshot(InstallSnapshotResult.ALREADY_INSTALLED);
+        follower.respondToNext(AppendResult.SUCCESS, 5);
 
-        assertThat(appends.whenFinished()).isNotDone();
+        assertThat(appends.runExclusively(() -> "installed")).isEqualTo("installed");
+    }
+
+    @Test
+    void countsOnlyTheFailuresOfARunningMember() throws IOException {
+        for (Exception failure : List.of(
+                new GroupMismatchException("another cluster"),
+                new ServerNotReadyException("starting"),
+                new IOException("no disk"))) {
+            var unused = appends.append(follower, entries(5, 1));
+            follower.pending.remove().completeExceptionally(new CompletionException(failure));
+        }
+
+        assertThat(appends.failures()).isEqualTo(1);
     }
 
     @Test
@@ -151,11 +161,6 @@ class DurableAppendsTest {
         follower.respondToNext(AppendResult.SUCCESS, 5);
 
         assertThat(response.join().getMatchIndex()).isEqualTo(5);
-    }
-
-    private void finishSnapshot(InstallSnapshotResult result) throws IOException {
-        appends.finishSnapshot(
-                () -> InstallSnapshotReplyProto.newBuilder().setResult(result).build());
     }
 
     private static AppendEntriesRequestProto entries(long first, int count) {

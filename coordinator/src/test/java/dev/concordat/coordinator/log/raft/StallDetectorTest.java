@@ -80,6 +80,29 @@ class StallDetectorTest {
     }
 
     @Test
+    void appendsThatKeepFailingAreStuckAlthoughTheLeaderBacksOff() {
+        assertThat(after(2 * StallDetector.CHECKS_UNTIL_STUCK, i -> failed(i / 2 + 1, open(7, 7, 7, 7))))
+                .isEqualTo(new Progress.Stuck("the leader's entries or snapshot could not be stored in 10 checks"));
+    }
+
+    @Test
+    void oneFailedAppendIsNotStuck() {
+        assertThat(after(100, i -> failed(1, open(7, 7, 7, 7)))).isInstanceOf(Progress.Moving.class);
+    }
+
+    @Test
+    void failuresAreNotStuckWhileTheLogAdvancesOrASnapshotLoads() {
+        assertThat(after(100, i -> failed(i, open(i / 2, i / 2, i / 2, i / 2)))).isInstanceOf(Progress.Moving.class);
+        assertThat(after(100, i -> failed(i, new Sample(9, 9, 9, 4, true, true))))
+                .isInstanceOf(Progress.Moving.class);
+    }
+
+    private Sample failed(long total, Sample sample) {
+        policy.recordFailures(total);
+        return sample;
+    }
+
+    @Test
     void unresponsiveLogIsStuck() {
         policy.evaluate(open(7, 7, 7, 7));
 

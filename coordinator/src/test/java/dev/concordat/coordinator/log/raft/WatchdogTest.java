@@ -38,6 +38,7 @@ class WatchdogTest {
         try (Watchdog watchdog = new Watchdog(
                 division(),
                 () -> 0,
+                () -> 0,
                 disk,
                 heap,
                 () -> {},
