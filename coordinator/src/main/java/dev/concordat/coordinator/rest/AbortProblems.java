@@ -65,12 +65,14 @@ final class AbortProblems {
         };
     }
 
-    /** A mismatch of receipts keeps its prefix, by which a client knows that the work can be retried. */
+    /** Includes the cause, by which a client knows whether the work can be retried. A mismatch of receipts keeps its prefix. */
     private static String refusalOf(GlobalTransaction aborted) {
         String detail = detailOf(aborted, AbortReason.VOTE_REFUSED);
-        return detail.startsWith(REFUSED + ReceiptsHeader.MISMATCH_PREFIX)
-                ? detail.substring(REFUSED.length())
-                : "A participant refused";
+        if (!detail.startsWith(REFUSED)) {
+            return "A participant refused";
+        }
+        String cause = detail.substring(REFUSED.length());
+        return cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX) ? cause : "A participant refused (" + cause + ")";
     }
 
     /** Returns the detail of the decision, which starts with the reason. A summary has only that. */

@@ -321,6 +321,8 @@ class CommitsTest {
                         .extracting(
                                 response -> response.path("body").path("reason").asString())
                         .containsOnly("vote-refused");
+                assertThat(responses.get(0).path("body").path("detail").asString())
+                        .contains("(branch 1 refused: no)");
                 assertThat(responses.get(1).path("body").path("detail").asString())
                         .contains("lost-call: ");
             });

@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,8 @@ public class GlobalTransactionAbortedException extends GlobalTransactionExceptio
 
     /**
      * Returns whether the {@link #reason()} is temporary, as a timeout or an unreachable service is, so that the same work may
-     * succeed in a new transaction. It is false if that depends on the cause, and for a reason that this version does not know.
+     * succeed in a new transaction. That includes {@code vote-refused} after a serialization failure. Otherwise it is false if that
+     * depends on the cause, and for a reason that this version does not know.
      */
     public boolean isTransient() {
         return switch (reason) {
@@ -38,6 +40,7 @@ public class GlobalTransactionAbortedException extends GlobalTransactionExceptio
                     "participant-unreachable",
                     "prepare-timeout",
                     "in-doubt-inquiry" -> true;
+            case "vote-refused" -> String.valueOf(getMessage()).contains(AbortCause.SERIALIZATION_FAILURE);
             default -> false;
         };
     }

@@ -158,7 +158,8 @@ final class ScriptedTransaction implements CallerTransaction {
                 throw new GlobalTransactionAbortedException(id, ReceiptsHeader.MISMATCH_REASON, mismatch, null);
             });
             if (reason != null) {
-                throw new GlobalTransactionAbortedException(id, reason, "the coordinator decided to abort", null);
+                throw new GlobalTransactionAbortedException(
+                        id, reason, transactions.refusal(id).orElse("the coordinator decided to abort"), null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

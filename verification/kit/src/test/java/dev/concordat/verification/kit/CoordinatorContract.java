@@ -225,6 +225,7 @@ abstract class CoordinatorContract {
         execute("prepare", "refused");
 
         assertThat(reply.join().problem()).isEqualTo("409 transaction-aborted vote-refused");
+        assertThat(reply.join().text("detail")).contains("branch 1 refused: a cause");
     }
 
     @Test
@@ -499,7 +500,10 @@ abstract class CoordinatorContract {
         assertThat(order.path("branches").valueStream().map(call -> call.path("branch")
                         .asString("")))
                 .containsExactly(branch);
-        poll(null, order.path("id").asString(""), List.of(new BranchResult(id, branch, result, null)));
+        poll(
+                null,
+                order.path("id").asString(""),
+                List.of(new BranchResult(id, branch, result, result.equals("refused") ? "a cause" : null)));
         return order;
     }
 

@@ -74,6 +74,13 @@ final class Branch {
         voteDetail = prepared.detail();
     }
 
+    /** Returns the cause that the participant has sent with a refusal. */
+    synchronized Optional<String> refusal() {
+        return vote == Vote.REFUSED && voteDetail != null
+                ? Optional.of("branch " + id() + " refused: " + voteDetail)
+                : Optional.empty();
+    }
+
     /** Returns why the holder's vote does not match the initiator's receipts. */
     synchronized Optional<String> findMismatch(Map<BranchId, Long> receipts) {
         BranchId branch = new BranchId(id());

@@ -168,6 +168,12 @@ final class Transaction {
         return Optional.ofNullable(cause);
     }
 
+    synchronized Optional<String> refusal() {
+        return branches.values().stream()
+                .flatMap(branch -> branch.refusal().stream())
+                .findFirst();
+    }
+
     /** Decides to abort for the reason, or to commit without one. Returns false if the transaction was decided before. */
     synchronized boolean decide(Supplier<@Nullable AbortReason> findAbort) {
         if (decision != null) {

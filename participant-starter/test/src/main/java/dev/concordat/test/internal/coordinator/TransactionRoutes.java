@@ -87,7 +87,8 @@ final class TransactionRoutes {
                 : transactions.commit(id, request, receipts, calls);
         return fault == Faults.Commit.LOSE_RESPONSE
                 ? LOST
-                : Response.ok(Problem.requireNotAborted(view, transactions.cause(id)));
+                : Response.ok(
+                        Problem.requireNotAborted(view, transactions.cause(id).or(() -> transactions.refusal(id))));
     }
 
     private CommitsResponse commitAll(Router.Request request) throws InterruptedException {

@@ -141,6 +141,11 @@ public final class Transactions {
         return get(id).cause();
     }
 
+    /** Returns why a branch has refused its vote, if its participant gave a cause. */
+    public Optional<String> refusal(TransactionId id) {
+        return get(id).refusal();
+    }
+
     /** Decides to abort unless the transaction is committed, and returns the transaction with either decision. */
     public TransactionView abort(TransactionId id, @Nullable List<BranchRequest> listed) {
         List<Branch> branches = branches(listed);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.onephase;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
@@ -44,7 +45,7 @@ final class OnePhaseCompletion implements Completion {
                         : new GlobalTransactionAbortedException(
                                 id,
                                 AbortCode.VOTE_REFUSED.wireName(),
-                                "its one-phase commit failed: " + result.failure(),
+                                "its one-phase commit failed: " + SqlStates.describe(result.failure()),
                                 result.failure());
             case UNKNOWN ->
                 throw new UnknownOnePhaseOutcomeException(

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.branch;
 
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
@@ -86,7 +87,8 @@ public final class EarlyPrepareBranch extends LocalBranch {
                         : LocalWork.UNKNOWN;
         scope().branches()
                 .local()
-                .recordVote(id(), result.vote(), work, "it could not be prepared: " + result.failure());
+                .recordVote(
+                        id(), result.vote(), work, "it could not be prepared: " + SqlStates.describe(result.failure()));
         if (result.vote() != Vote.PREPARED) {
             rethrow(result.failure());
             return;

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -325,7 +326,7 @@ final class HeldTransaction {
             }
             heldConnection.release();
             return result.vote() == Vote.REFUSED
-                    ? VoteOutcome.refused("it could not be prepared: " + result.failure())
+                    ? VoteOutcome.refused("it could not be prepared: " + SqlStates.describe(result.failure()))
                     : withReceipts(result.vote());
         } finally {
             heldConnection.unlock();

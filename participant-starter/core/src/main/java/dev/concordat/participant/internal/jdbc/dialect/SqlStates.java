@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -22,7 +23,14 @@ public final class SqlStates {
     /** MariaDB's error. */
     private static final int CONNECTION_KILLED = 1927;
 
+    private static final Set<String> SERIALIZATION_FAILURES = Set.of("40001", "40P01");
+
     private SqlStates() {}
+
+    /** Describes why a branch could not vote or commit. A conflict with another transaction is marked as transient. */
+    public static String describe(@Nullable Throwable failure) {
+        return (SERIALIZATION_FAILURES.contains(of(failure)) ? AbortCause.SERIALIZATION_FAILURE : "") + failure;
+    }
 
     /** Whether a failure comes from the server's present state, rather than from a rejection of the statement itself. */
     public static boolean isTemporary(Throwable thrown) {

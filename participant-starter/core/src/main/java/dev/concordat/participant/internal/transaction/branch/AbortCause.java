@@ -10,6 +10,12 @@ import dev.concordat.protocol.BranchId;
  */
 public record AbortCause(String reason, String detail) {
 
+    /**
+     * Marks the detail of a refusal that a retry can avoid. It is part of the text, which coordinators and services of any
+     * version forward.
+     */
+    public static final String SERIALIZATION_FAILURE = "serialization-failure: ";
+
     public AbortCause(AbortCode code, String detail) {
         this(code.wireName(), detail);
     }
