@@ -69,6 +69,20 @@ class MariaDbStatementsIT {
     }
 
     @Nested
+    class SessionLocksCases extends SessionLocksContract {
+        SessionLocksCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    class LateLocksCases extends LateLocksContract {
+        LateLocksCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class CallsBackCases extends CallsBackContract {
         CallsBackCases() {
             super(service);

@@ -74,6 +74,20 @@ class PostgresStatementsIT {
     }
 
     @Nested
+    class SessionLocksCases extends SessionLocksContract {
+        SessionLocksCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    class LateLocksCases extends LateLocksContract {
+        LateLocksCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class CallsBackCases extends CallsBackContract {
         CallsBackCases() {
             super(service);

@@ -147,7 +147,8 @@ final class StatementsService implements AutoCloseable {
                 .execute(
                         postgres
                                 ? "create function add_item(text) returns int language sql as 'insert into item (name) values ($1) returning 1';"
-                                        + " create function lock_item(int) returns void language sql as 'select pg_advisory_xact_lock($1)'"
+                                        + " create function lock_item(int) returns void language sql as 'select pg_advisory_xact_lock($1)';"
+                                        + " create function lock_session(int) returns void language sql as 'select pg_advisory_lock($1)'"
                                 : "create function add_item(n text) returns int deterministic begin insert into item (name) values (n); return 1; end");
         mainPool = pool("main");
         context = start(strict);
@@ -338,9 +339,13 @@ final class StatementsService implements AutoCloseable {
 
     /** Runs the work in several global transactions at the same time, and returns their failures. */
     List<Throwable> concurrently(int count, Work work) throws InterruptedException {
+        return concurrently(GlobalTransactionOptions.DEFAULTS, count, work);
+    }
+
+    List<Throwable> concurrently(GlobalTransactionOptions options, int count, Work work) throws InterruptedException {
         Callable<TransactionId> task = () -> {
             TransactionId id = bean(GlobalTransactionTemplate.class)
-                    .execute(GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofMinutes(4)), transaction -> {
+                    .execute(options.withTimeout(Duration.ofMinutes(4)), transaction -> {
                         work.run();
                         return BranchScope.current().orElseThrow().transaction();
                     });
@@ -370,9 +375,15 @@ final class StatementsService implements AutoCloseable {
 
         private final TransactionId transaction = PooledService.newKey("1").transaction();
         private final TransactionRules rules;
+        private final Duration timeout;
         private int calls;
 
         Caller(boolean singleTransaction, PrepareMode prepare) {
+            this(singleTransaction, prepare, Duration.ofMinutes(1));
+        }
+
+        Caller(boolean singleTransaction, PrepareMode prepare, Duration timeout) {
+            this.timeout = timeout;
             this.rules = new TransactionRules(singleTransaction, prepare);
         }
 
@@ -383,8 +394,8 @@ final class StatementsService implements AutoCloseable {
 
         BranchRegistry call(BranchId id, Work work) throws Exception {
             BranchRegistry registry = BranchRegistry.ofCall(id, JdbcFixture.OWNER.participant());
-            BranchScope scope = new BranchScope(
-                    transaction, registry, Duration.ofMinutes(1), System::nanoTime, rules, OwningCluster.STANDARD);
+            BranchScope scope =
+                    new BranchScope(transaction, registry, timeout, System::nanoTime, rules, OwningCluster.STANDARD);
             HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
             try (BranchScope.Binding binding = scope.bind()) {
                 work.run();
@@ -392,6 +403,8 @@ final class StatementsService implements AutoCloseable {
             } finally {
                 registry.seal();
                 scope.enlistments().endAll(outcome);
+                boolean kept = outcome == HeldEnlistment.Outcome.KEPT;
+                scope.extensions().forEach(extension -> extension.afterResponse(kept));
             }
             return registry;
         }

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CompletingTransaction;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
+import dev.concordat.participant.internal.transaction.context.ScopeLocks;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.protocol.LockName;
@@ -108,6 +109,7 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
                 AcquiredLock.Origin origin = null;
                 if (transaction != null) {
                     transaction.register();
+                    ScopeLocks.recordAcquired(transaction.scope(), List.of(name.value()));
                     origin = new AcquiredLock.Origin(transaction, mutex);
                 }
                 if (origin == null && marker == null) {

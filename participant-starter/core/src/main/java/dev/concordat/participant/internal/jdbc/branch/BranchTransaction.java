@@ -29,6 +29,7 @@ public final class BranchTransaction {
     private final SlotAllocator.Slot slot;
     private final OpenBranch openBranch;
     private final BranchRegistry registry;
+    private final BranchSnapshot snapshot = new BranchSnapshot();
     private @Nullable OnePhaseCommitter onePhase;
     private Runnable beforePrepare = () -> {};
 
@@ -68,6 +69,10 @@ public final class BranchTransaction {
 
     public DriverView driver() {
         return start.driver();
+    }
+
+    public BranchSnapshot snapshot() {
+        return snapshot;
     }
 
     PreparedBranches branches() {

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,11 @@ public abstract class LocalBranch {
      * transaction when auto-commit is off.
      */
     public abstract void onCloseWhileOpen() throws SQLException;
+
+    /** Returns the isolation level of the database transaction on this connection. May query the server. */
+    public int isolation(Connection connection) throws SQLException {
+        return connection.getTransactionIsolation();
+    }
 
     /** Called when the connection is lost. */
     public abstract void onConnectionLost();

@@ -48,6 +48,7 @@ public final class BranchEnlistment {
     private final IndependentPackages independentPackages;
     private final Dialects dialects = new Dialects();
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
+    private final LateLockWarning lateLocks = new LateLockWarning();
     private boolean beginsHeld = true;
     private volatile boolean schemaPrecedesScope;
 
@@ -84,6 +85,10 @@ public final class BranchEnlistment {
                 .filter(database -> database.source().equals(source))
                 .reduce((former, later) -> later)
                 .map(database -> database.resource().held());
+    }
+
+    LateLockWarning lateLocks() {
+        return lateLocks;
     }
 
     ReadConflicts readConflicts() {

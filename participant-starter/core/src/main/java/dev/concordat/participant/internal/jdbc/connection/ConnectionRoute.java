@@ -43,6 +43,12 @@ final class ConnectionRoute {
         return pool != null && pool.isReadOnly();
     }
 
+    /** Returns the pool if all its connections lead where this one does. */
+    @Nullable
+    DirectPool unchangedPool() {
+        return session.isSet() ? null : pool;
+    }
+
     SessionState session() {
         return session;
     }

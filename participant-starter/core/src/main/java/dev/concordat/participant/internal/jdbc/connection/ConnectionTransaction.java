@@ -75,6 +75,7 @@ final class ConnectionTransaction {
     }
 
     LocalBranch beginEarly(BranchScope scope, Work<Location> location) throws SQLException {
+        target.locks().beforeBranch();
         EarlyPrepareBranch branch = enlistment.beginEarly(scope, location, target);
         state = new ConnectionState.Early(branch, state.unenlisted());
         return branch;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.internal.jdbc.connection.TargetConnection.Replacements;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
@@ -40,13 +41,18 @@ public final class EnlistingConnection extends InterceptingConnection implements
      * connection with the same DataSource and login.
      */
     public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
+        this(delegate, enlistment, (Replacements) locks -> replacements.get());
+    }
+
+    EnlistingConnection(Connection delegate, BranchEnlistment enlistment, Replacements replacements) {
         SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment, this::isEnlisted);
-        this.target = new TargetConnection(guard, enlistment, () -> FilterBypass.wrap(replacements.get()));
+        this.target = new TargetConnection(guard, enlistment, locks -> FilterBypass.wrap(replacements.get(locks)));
         UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target::expectRejection);
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
-        this.interceptor = new StatementInterceptor(transaction, guard, unenlisted, router, target);
+        this.interceptor =
+                new StatementInterceptor(transaction, guard, unenlisted, router, target, enlistment.lateLocks());
     }
 
     private boolean isEnlisted() {

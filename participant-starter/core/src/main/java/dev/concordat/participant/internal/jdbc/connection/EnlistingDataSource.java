@@ -131,8 +131,10 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
                         .isPresent())
                 .ifPresent(scope -> scope.branches().requireTwoPhaseCommit());
         // The application resets a replacement to the defaults that it reports, which need not be those of the pool.
-        ConnectionSupplier replacements = () -> lazy(() -> BorrowedConnection.restoring(pool.get()), true, direct);
-        EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
+        EnlistingConnection enlisting = new EnlistingConnection(
+                connection,
+                enlistment,
+                locks -> lazy(() -> BorrowedConnection.restoring(orFromPool(locks.borrow(true), pool)), true, direct));
         enlisting.onBorrow(() -> plainPool || PoolInternals.closesPooledConnection(connection), poolProfiles, direct);
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
@@ -165,6 +167,10 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         }
     }
 
+    private static Connection orFromPool(@Nullable Connection kept, ConnectionSupplier pool) throws SQLException {
+        return kept == null ? pool.get() : kept;
+    }
+
     private boolean needsOwnTransaction() {
         OutsideWrites outside = enlistment.outsideWrites();
         return BranchScope.current().isPresent()
@@ -175,7 +181,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
 
     private Connection acquire(ConnectionSupplier pool, @Nullable DirectPool direct) throws SQLException {
         try {
-            return withoutOpenTransaction(pool.get(), direct);
+            return withoutOpenTransaction(orFromPool(SessionLocks.borrowFromScope(direct), pool), direct);
         } catch (SQLException e) {
             ConnectionFailures.record(e);
             Optional<BranchScope> read = SnapshotGuard.currentRead();

@@ -61,7 +61,10 @@ final class StatementFacts implements StatementPlan.Facts {
             case LIBRARY_CALLER -> enlistment.independentPackages().isCaller();
             case QUERY -> !writes && (sql == null || target.rules().isPlainQuery(sql, enlistment::stores));
             case CHANGES_SESSION -> sql != null && changesSession(target.rules().traits(sql));
-            case TAKES_LOCK -> sql != null && target.rules().mayTakeAdvisoryLock(sql, enlistment::stores);
+            case TAKES_LOCK ->
+                sql != null
+                        && (target.rules().mayTakeAdvisoryLock(sql, enlistment::stores)
+                                || target.rules().mayTakeSessionLock(sql, enlistment::stores));
             case PRECEDES_TRANSACTION -> sql != null && target.rules().precedesTransaction(sql);
             case HELD ->
                 enlistment.holds(scope())

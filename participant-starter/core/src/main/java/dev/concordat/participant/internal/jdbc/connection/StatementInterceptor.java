@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,6 +22,7 @@ final class StatementInterceptor {
     private final UnenlistedWork unenlisted;
     private final StatementRouter router;
     private final TargetConnection target;
+    private final LateLockWarning lateLocks;
     private @Nullable String lastSql;
 
     StatementInterceptor(
@@ -28,7 +30,9 @@ final class StatementInterceptor {
             SessionGuard guard,
             UnenlistedWork unenlisted,
             StatementRouter router,
-            TargetConnection target) {
+            TargetConnection target,
+            LateLockWarning lateLocks) {
+        this.lateLocks = lateLocks;
         this.router = router;
         this.target = target;
         this.transaction = transaction;
@@ -91,6 +95,12 @@ final class StatementInterceptor {
             throw Refusals.sessionSwitched(scope.get().transaction());
         }
         LocalBranch branch = transaction.branch();
+        if (lastSql != null) {
+            target.locks().beforeStatement(lastSql, branch != null);
+        }
+        if (lastSql != null && branch != null) {
+            lateLocks.beforeStatement(branch, driver.rules().traits(lastSql), guard.connection());
+        }
         if (branch != null) {
             branch.beforeStatement(statement);
         } else if (scope.isEmpty()) {
@@ -124,6 +134,7 @@ final class StatementInterceptor {
         transaction.requireSameSession(current);
         if (written) {
             current.openBranch().markWritten();
+            LocalTransactions.innermost().ifPresent(LocalTransactions.LocalTransaction::markWritten);
         }
         transaction.requireStillOpen(current, before);
     }

@@ -82,7 +82,7 @@ final class StatementPlan {
         /** The statement seems to leave nothing behind, such as a write or a lock. */
         QUERY,
         CHANGES_SESSION,
-        /** The statement may take an advisory lock, which ends with its transaction. */
+        /** The statement may take a lock that read-only mode allows, such as an advisory lock. */
         TAKES_LOCK,
         /** The statement sets the characteristics of the next transaction. */
         PRECEDES_TRANSACTION,

@@ -33,9 +33,10 @@ final class TargetConnection implements ApplicationConnection {
 
     private final SessionGuard guard;
     private final BranchEnlistment enlistment;
-    private final ConnectionSupplier replacements;
+    private final Replacements replacements;
     private final EarlierStatements statements = new EarlierStatements();
     private final ConnectionRoute route;
+    private final SessionLocks locks;
     private final Set<Statement> openStatements = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     /** Connections that are no longer used, but whose result sets the application may still read. */
@@ -57,6 +58,12 @@ final class TargetConnection implements ApplicationConnection {
 
     private int requestedIsolation;
 
+    /** Supplies a lazy connection, which prefers a session that has the application's locks to one of the pool. */
+    @FunctionalInterface
+    interface Replacements {
+        Connection get(SessionLocks locks) throws SQLException;
+    }
+
     /** What the connection's work in a held transaction consists of. */
     private enum Unit {
         TRANSACTION,
@@ -64,8 +71,9 @@ final class TargetConnection implements ApplicationConnection {
         AUTO_COMMIT_STATEMENT
     }
 
-    TargetConnection(SessionGuard guard, BranchEnlistment enlistment, ConnectionSupplier replacements) {
+    TargetConnection(SessionGuard guard, BranchEnlistment enlistment, Replacements replacements) {
         this.route = new ConnectionRoute(enlistment);
+        this.locks = new SessionLocks(guard, route, enlistment);
         this.guard = guard;
         this.enlistment = enlistment;
         this.replacements = replacements;
@@ -73,7 +81,7 @@ final class TargetConnection implements ApplicationConnection {
 
     /** Switches to a connection that is fetched only for work outside the held transaction. */
     void switchToLazyConnection() throws SQLException {
-        BorrowedConnection replacement = new BorrowedConnection(replacements.get());
+        BorrowedConnection replacement = new BorrowedConnection(replacements.get(locks));
         route.applyTo(replacement);
         replacement.setAutoCommit(unit == Unit.AUTO_COMMIT_STATEMENT);
         replacement.setReadOnly(readOnlyRequested);
@@ -103,6 +111,10 @@ final class TargetConnection implements ApplicationConnection {
 
     private boolean isOwn() {
         return guard.attachment().afterUse() instanceof Attachment.Own;
+    }
+
+    SessionLocks locks() {
+        return locks;
     }
 
     ConnectionRoute route() {
@@ -249,7 +261,10 @@ final class TargetConnection implements ApplicationConnection {
     void close() throws SQLException {
         retired.forEach(connection -> JdbcUtils.closeConnection(connection.view()));
         retired.clear();
-        if (restoreOnClose || (mayBeRejected && borrowed().isChanged() && returnsToPool.getAsBoolean())) {
+        locks.close();
+        if (restoreOnClose
+                || borrowed().lockingSession() != null
+                || (mayBeRejected && borrowed().isChanged() && returnsToPool.getAsBoolean())) {
             borrowed().close();
         } else {
             current().close();
@@ -308,6 +323,7 @@ final class TargetConnection implements ApplicationConnection {
     }
 
     private void replace() throws SQLException {
+        locks.beforeBranch();
         if (isOwn() && !session().modified() && session().survivesCloseOf(borrowed())) {
             enlistment.recordSchemaBeforeScope();
         }

@@ -52,6 +52,10 @@ final class HeldSession {
         return profile;
     }
 
+    int isolation() {
+        return isolation;
+    }
+
     int ordinal() {
         return ordinal;
     }

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
@@ -15,6 +16,7 @@ import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -114,6 +116,11 @@ public final class HeldWork extends LocalBranch {
 
     public BorrowedConnection borrowed() {
         return held.borrowed();
+    }
+
+    @Override
+    public int isolation(Connection connection) {
+        return held.session().isolation();
     }
 
     @Override
@@ -275,7 +282,11 @@ public final class HeldWork extends LocalBranch {
         } catch (SQLException | RuntimeException e) {
             scope().branches()
                     .local()
-                    .recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
+                    .recordVote(
+                            id(),
+                            Vote.REFUSED,
+                            LocalWorkResolver.current(),
+                            "it could not be kept: " + SqlStates.describe(e));
             throw e;
         }
     }

@@ -27,6 +27,7 @@ public final class BorrowedConnection implements AutoCloseable {
     private final Setting<Integer> isolation;
     private final Setting<Integer> networkTimeout;
     private Sql.@Nullable Action schemaReset;
+    private volatile @Nullable LockingSession locking;
     private volatile boolean discardOnClose;
     private boolean idle;
     private boolean closed;
@@ -39,6 +40,11 @@ public final class BorrowedConnection implements AutoCloseable {
 
     /** Starts to record changes. Sends nothing, and does not fetch a lazy connection. */
     public BorrowedConnection(Connection connection) {
+        this(connection, null);
+    }
+
+    BorrowedConnection(Connection connection, @Nullable LockingSession locking) {
+        this.locking = locking;
         this.connection = connection;
         this.autoCommit = new Setting<>(connection::getAutoCommit, connection::setAutoCommit);
         // Spring assumes the same, and Connector/J would query the server.
@@ -163,6 +169,24 @@ public final class BorrowedConnection implements AutoCloseable {
         discardOnClose = true;
     }
 
+    /** Records that the session may hold a lock. {@link #close} then leaves the connection to the result. */
+    public synchronized LockingSession markLocking(String releaseSql) throws SQLException {
+        LockingSession session = locking;
+        if (session == null && connection.isWrapperFor(LockingSession.class)) {
+            return connection.unwrap(LockingSession.class);
+        }
+        if (session == null) {
+            session = new LockingSession(connection, releaseSql);
+            locking = session;
+        }
+        return session;
+    }
+
+    /** Returns the session that takes the connection back instead of its pool, if any. */
+    public @Nullable LockingSession lockingSession() {
+        return locking;
+    }
+
     /** Records that the last transaction has ended. Connector/J would send the rollback of {@link #close} nevertheless. */
     public void markIdle() {
         idle = true;
@@ -180,7 +204,25 @@ public final class BorrowedConnection implements AutoCloseable {
         } else {
             restore(!idle);
         }
-        connection.close();
+        LockingSession session = locking;
+        if (session == null) {
+            connection.close();
+        } else {
+            session.giveBack(discardOnClose || isBroken(), restoresSchema());
+        }
+    }
+
+    private boolean isBroken() {
+        try {
+            return connection.isClosed();
+        } catch (SQLException e) {
+            discard(connection);
+            return true;
+        }
+    }
+
+    boolean isClosed() throws SQLException {
+        return closed || connection.isClosed();
     }
 
     /** A failure is not thrown: the connection is gone then, and the outcome of the work must not be hidden. */

@@ -22,12 +22,18 @@ record BorrowedView(BorrowedConnection borrowed) implements InvocationHandler {
     @Override
     @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (borrowed.lockingSession() != null && arguments != null && arguments[0] == LockingSession.class) {
+            return method.getName().equals("unwrap") ? borrowed.lockingSession() : true;
+        }
         switch (method.getName()) {
             case "setAutoCommit" -> borrowed.setAutoCommit((Boolean) arguments[0]);
             case "setReadOnly" -> borrowed.setReadOnly((Boolean) arguments[0]);
             case "setTransactionIsolation" -> borrowed.setTransactionIsolation((Integer) arguments[0]);
             case "setNetworkTimeout" -> borrowed.setNetworkTimeout((Executor) arguments[0], (Integer) arguments[1]);
             case "close" -> borrowed.close();
+            case "isClosed" -> {
+                return borrowed.isClosed();
+            }
             case "getTargetConnection" -> {
                 return borrowed.connection();
             }

@@ -87,6 +87,11 @@ public interface BranchStore {
         return false;
     }
 
+    /** Like {@link #mayLock}, for a session-level lock. */
+    default boolean mayLockSession(String sql) {
+        return false;
+    }
+
     /** Waits until the synchronous standbys have all that is visible; false if they did not confirm in time. */
     default boolean awaitReplication(Gid.Owner owner) {
         return true;

@@ -32,6 +32,12 @@ public interface SqlRules {
         return false;
     }
 
+    /** Whether the SQL may take a lock that belongs to the session, and so outlives its transaction. */
+    boolean mayTakeSessionLock(String sql, Supplier<List<BranchStore>> databases);
+
+    /** Returns the statement that releases all such locks of a session. */
+    String releaseSessionLocks();
+
     /** Whether the SQL may take a lock that read-only mode allows, and that ends with its transaction. */
     default boolean mayTakeAdvisoryLock(String sql, Supplier<List<BranchStore>> databases) {
         return false;

@@ -24,6 +24,9 @@ public interface SqlTraits {
     /** Whether it most likely writes nothing and locks no row; a function that it calls still may. */
     boolean likelyReadOnly();
 
+    /** Whether it fixes the snapshot of a transaction at {@code REPEATABLE READ} that has none yet. */
+    boolean takesSnapshot();
+
     /** Whether it only adds rows, which neither overwrites a change nor outdates a loaded entity. */
     boolean onlyInserts();
 }

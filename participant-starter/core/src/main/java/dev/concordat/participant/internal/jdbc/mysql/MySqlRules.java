@@ -61,6 +61,16 @@ final class MySqlRules implements SqlRules {
     }
 
     @Override
+    public boolean mayTakeSessionLock(String sql, Supplier<List<BranchStore>> databases) {
+        return traits(sql).takesSessionLock();
+    }
+
+    @Override
+    public String releaseSessionLocks() {
+        return "do release_all_locks()";
+    }
+
+    @Override
     public boolean precedesTransaction(String sql) {
         return traits(sql).precedesTransaction();
     }

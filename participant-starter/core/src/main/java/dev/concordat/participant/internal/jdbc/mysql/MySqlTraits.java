@@ -25,7 +25,9 @@ record MySqlTraits(
         boolean changesSchema,
         boolean likelyReadOnly,
         boolean onlyInserts,
+        boolean takesSnapshot,
         boolean hasLastingEffect,
+        boolean takesSessionLock,
         boolean runsProgram,
         boolean mayEndReadOnly,
         boolean precedesTransaction,
@@ -50,6 +52,8 @@ record MySqlTraits(
     private static final Pattern WRITES = pattern("\\b(?:insert|update|delete|share|into|nextval)\\b");
     private static final Pattern INSERT = pattern("insert\\b(?!.*\\bupdate\\b)");
     private static final Pattern LASTING_EFFECT = pattern("\\b(?:get_lock|sql_calc_found_rows)\\b|:=");
+    private static final Pattern SESSION_LOCK = pattern("\\bget_lock\\b");
+    private static final Pattern FROM = pattern("\\bfrom\\b");
     private static final Pattern PROGRAM =
             pattern("(?:\\{\\s*)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
     private static final Pattern READ_WRITE = pattern("\\bread\\s+write\\b|\\bset\\b[^;]*(?:transaction|tx)_read_only");
@@ -83,11 +87,13 @@ record MySqlTraits(
                 matches(statements, ROLLBACK_TO_SAVEPOINT).findAny().isPresent(),
                 matches(statements, SETS_SESSION).findAny().isPresent(),
                 matches(statements, USE).findAny().isPresent(),
-                statements.stream()
-                        .allMatch(statement -> QUERY.matcher(statement).lookingAt()
-                                && !WRITES.matcher(statement).find()),
+                statements.stream().allMatch(MySqlTraits::isQuery),
                 matches(commands, INSERT).count() == commands.size(),
+                statements.stream()
+                        .anyMatch(statement ->
+                                isQuery(statement) && FROM.matcher(statement).find()),
                 statements.stream().anyMatch(LASTING_EFFECT.asPredicate()),
+                statements.stream().anyMatch(SESSION_LOCK.asPredicate()),
                 matches(commands, PROGRAM).findAny().isPresent(),
                 statements.stream()
                         .anyMatch(statement -> READ_WRITE.matcher(statement).find()),
@@ -98,6 +104,11 @@ record MySqlTraits(
                         .map(MySqlTraits::table)
                         .distinct()
                         .toList());
+    }
+
+    private static boolean isQuery(String statement) {
+        return QUERY.matcher(statement).lookingAt()
+                && !WRITES.matcher(statement).find();
     }
 
     private static Stream<Matcher> matches(List<String> statements, Pattern pattern) {

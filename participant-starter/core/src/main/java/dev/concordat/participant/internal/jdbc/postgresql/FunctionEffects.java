@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
- * Finds the database's functions and views that may send a notification or take a transaction-level advisory lock,
+ * Finds the database's functions and views that may send a notification or take an advisory lock,
  * directly or through the objects that they use. Neither shows as a write. The check is textual, so
  * SQL that a function builds at run time is not detected. Thread-safe.
  */
@@ -85,10 +85,17 @@ final class FunctionEffects {
         boolean locks() {
             return PostgresTraits.Effect.LOCKS_TRANSACTION.occursIn(text);
         }
+
+        boolean locksSession() {
+            return PostgresTraits.Effect.LOCKS_SESSION.occursIn(text);
+        }
     }
 
     private record CachedNames(
-            @Nullable Pattern notifying, @Nullable Pattern locking, long loadedAt) {}
+            @Nullable Pattern notifying,
+            @Nullable Pattern locking,
+            @Nullable Pattern lockingSession,
+            long loadedAt) {}
 
     /** {@code nanoClock} is a monotonic clock, used to reload the catalog periodically. */
     FunctionEffects(DataSource phaseTwo, LongSupplier nanoClock) {
@@ -107,6 +114,10 @@ final class FunctionEffects {
 
     boolean mayLock(String sql) {
         return mentions(sql, names().locking());
+    }
+
+    boolean mayLockSession(String sql) {
+        return mentions(sql, names().lockingSession());
     }
 
     private static boolean mentions(String sql, @Nullable Pattern names) {
@@ -139,7 +150,8 @@ final class FunctionEffects {
             LOG.warn(
                     "Could not list the functions and views that notify or lock, keeping the last list, problem={}",
                     e.toString());
-            cache.set(new CachedNames(stale.notifying(), stale.locking(), nanoClock.getAsLong()));
+            cache.set(
+                    new CachedNames(stale.notifying(), stale.locking(), stale.lockingSession(), nanoClock.getAsLong()));
         } finally {
             refreshing.set(false);
         }
@@ -153,6 +165,7 @@ final class FunctionEffects {
         return new CachedNames(
                 pattern(closure(Definition::notifies, definitions)),
                 pattern(closure(Definition::locks, definitions)),
+                pattern(closure(Definition::locksSession, definitions)),
                 nanoClock.getAsLong());
     }
 

@@ -56,6 +56,11 @@ final class PostgresBranchStore implements BranchStore {
     }
 
     @Override
+    public boolean mayLockSession(String sql) {
+        return functions.mayLockSession(sql);
+    }
+
+    @Override
     public boolean mayNotify(String sql) {
         return functions.mayNotify(sql);
     }

@@ -71,6 +71,7 @@ final class PostgresRules implements SqlRules {
                 && !traits.has(Effect.ENDS_READ_ONLY)
                 && !traits.has(Effect.WRITES_LARGE_OBJECT)
                 && !mayTakeAdvisoryLock(sql, databases)
+                && !mayTakeSessionLock(sql, databases)
                 && databases.get().stream().noneMatch(database -> database.mayNotify(traits.code()));
     }
 
@@ -78,6 +79,18 @@ final class PostgresRules implements SqlRules {
     public boolean mayLeaveReadOnlyTransaction(String sql) {
         PostgresTraits traits = traits(sql);
         return traits.has(Effect.ENDS_READ_ONLY) || traits.transactionCommand() != null;
+    }
+
+    @Override
+    public boolean mayTakeSessionLock(String sql, Supplier<List<BranchStore>> databases) {
+        PostgresTraits traits = traits(sql);
+        return traits.has(Effect.LOCKS_SESSION)
+                || databases.get().stream().anyMatch(database -> database.mayLockSession(traits.code()));
+    }
+
+    @Override
+    public String releaseSessionLocks() {
+        return "select pg_catalog.pg_advisory_unlock_all()";
     }
 
     @Override

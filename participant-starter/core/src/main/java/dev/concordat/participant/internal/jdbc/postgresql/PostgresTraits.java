@@ -55,6 +55,8 @@ record PostgresTraits(
         LOCKS_OR_CONFIGURES("pg_(?:try_)?advisory_|set_config"),
         /** Takes an advisory lock that ends with the transaction. */
         LOCKS_TRANSACTION("pg_(?:try_)?advisory_xact_lock"),
+        /** Takes an advisory lock that outlives the transaction. */
+        LOCKS_SESSION("pg_(?:try_)?advisory_lock"),
         /** Switches off the read-only mode in which it is meant to run. */
         ENDS_READ_ONLY("\\bread\\s+write\\b|transaction_read_only"),
         /** A read-only transaction does not prevent that before PostgreSQL 16. A call in a stored function is not detected. */
@@ -123,6 +125,11 @@ record PostgresTraits(
     /** Whether it begins with a statement that takes no snapshot, so that SET TRANSACTION may follow. SHOW has no code. */
     boolean precedesSnapshot() {
         return code.isEmpty() || WITHOUT_SNAPSHOT.matcher(code).lookingAt();
+    }
+
+    @Override
+    public boolean takesSnapshot() {
+        return !precedesSnapshot();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package dev.concordat.participant.internal.spring.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.CommitsAfterExceptions;
 import dev.concordat.participant.internal.transaction.context.Overloads;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
@@ -30,11 +32,13 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * Spring's transaction advisor sets the mark, and one inside it clears the mark. This post-processor runs after those
  * that create proxies and before the one for {@code @GlobalTransactional}, whose advisor is placed directly outside the
  * local transaction and therefore inside the marking advisor.
- * It also adds {@link Overloads} and {@link MandatoryAttributeSource}.
+ * It also adds {@link Overloads}, {@link CommitsAfterExceptions} and {@link MandatoryAttributeSource}.
  */
 public final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequiresNewPostProcessor.class);
+
+    private final WarnOnce warnedOfUndoneCommits = new WarnOnce();
 
     @Override
     public int getOrder() {
@@ -63,7 +67,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
             }
             if (advisors[i].getAdvice() instanceof TransactionInterceptor local
                     && local.getTransactionAttributeSource() != null) {
-                surround(advised, name, new RequiresNewPointcut(local.getTransactionAttributeSource()), i);
+                surround(advised, name, local.getTransactionAttributeSource(), i);
                 if (!(local.getTransactionAttributeSource() instanceof MandatoryAttributeSource)) {
                     local.setTransactionAttributeSource(
                             new MandatoryAttributeSource(local.getTransactionAttributeSource()));
@@ -76,7 +80,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
         }
     }
 
-    private void surround(Advised advised, String name, RequiresNewPointcut pointcut, int position) {
+    private void surround(Advised advised, String name, TransactionAttributeSource source, int position) {
         if (advised.isFrozen()) {
             LOG.warn(
                     "A bean has a frozen proxy, so its REQUIRES_NEW methods join the"
@@ -85,6 +89,9 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
                     name);
             return;
         }
+        CommitsAfterExceptions commits = new CommitsAfterExceptions(source, warnedOfUndoneCommits);
+        advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(commits, commits));
+        RequiresNewPointcut pointcut = new RequiresNewPointcut(source);
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new ClearingInterceptor()));
         advised.addAdvisor(position, new DefaultPointcutAdvisor(pointcut, new MarkingInterceptor()));
         Overloads overloads = new Overloads();

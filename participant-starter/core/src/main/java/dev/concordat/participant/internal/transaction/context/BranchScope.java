@@ -48,6 +48,7 @@ public final class BranchScope {
     private final Duration timeout;
     private final UndeclaredExceptions undeclaredExceptions = new UndeclaredExceptions();
     private final ScopeCompletion completion = new ScopeCompletion();
+    private final PendingCallbacks pendingCallbacks = new PendingCallbacks();
     private final List<ScopeExtension> extensions = new CopyOnWriteArrayList<>();
     private final ThreadOrigin origin = new ThreadOrigin(new WeakReference<>(this), null);
     private volatile ScopePolicy policy = ScopePolicy.DEFAULT;
@@ -203,7 +204,7 @@ public final class BranchScope {
         begunBy = initiator;
     }
 
-    /** Adds the state of a feature, before any work runs in this scope. */
+    /** Adds the state of a feature. It misses the events that have already occurred. */
     public void extend(ScopeExtension extension) {
         extensions.add(extension);
     }
@@ -296,6 +297,10 @@ public final class BranchScope {
     /** Returns the signal of this scope's end. */
     public ScopeCompletion completion() {
         return completion;
+    }
+
+    public PendingCallbacks pendingCallbacks() {
+        return pendingCallbacks;
     }
 
     /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */

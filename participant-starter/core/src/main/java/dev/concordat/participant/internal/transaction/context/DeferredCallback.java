@@ -7,7 +7,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 
 /** A synchronization that waits for an outcome, with the thread locals that it runs with. Its failures are only logged. */
 record DeferredCallback(
-        TransactionId transaction, TransactionSynchronization delegate, RegisteredThreadLocals.Snapshot threadLocals) {
+        TransactionId transaction,
+        TransactionSynchronization delegate,
+        RegisteredThreadLocals.Snapshot threadLocals,
+        PendingCallbacks pending) {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeferredCallback.class);
 
@@ -24,15 +27,16 @@ record DeferredCallback(
 
     void afterCompletion(int status) {
         runSafely(() -> delegate.afterCompletion(status));
+        pending.remove(delegate);
     }
 
     /** Returns a copy that runs with the values of its thread, and whose changes to them stay. */
     DeferredCallback withoutThreadLocals() {
-        return new DeferredCallback(transaction, delegate, RegisteredThreadLocals.NONE.capture());
+        return new DeferredCallback(transaction, delegate, RegisteredThreadLocals.NONE.capture(), pending);
     }
 
     private void runSafely(Runnable callback) {
-        try {
+        try (BranchScope.Binding running = pending.bind()) {
             threadLocals.run(callback);
         } catch (RuntimeException | Error e) {
             LOG.warn("An after-completion callback failed, transaction={}", transaction, e);

@@ -53,17 +53,24 @@ public final class DeferredCallbacks {
             return;
         }
         RegisteredThreadLocals.Snapshot snapshot = threadLocals.capture();
+        PendingCallbacks pending =
+                BranchScope.current().map(BranchScope::pendingCallbacks).orElseGet(PendingCallbacks::new);
+        deferred.forEach(pending::add);
         put(
                 key,
                 deferred.stream()
-                        .map(callback -> new DeferredCallback(key.transaction(), callback, snapshot))
+                        .map(callback -> new DeferredCallback(key.transaction(), callback, snapshot, pending))
                         .toList());
         // After a local rollback, there is no outcome to wait for.
         DeferredSynchronization.replace(
                 deferred,
-                callback -> new DeferredSynchronization(
-                        callback,
-                        status -> status == TransactionSynchronization.STATUS_ROLLED_BACK && release(key, callback)));
+                callback -> new DeferredSynchronization(callback, status -> {
+                    boolean runsNow = status == TransactionSynchronization.STATUS_ROLLED_BACK && release(key, callback);
+                    if (runsNow) {
+                        pending.remove(callback);
+                    }
+                    return runsNow;
+                }));
     }
 
     private void put(BranchKey key, List<DeferredCallback> callbacks) {

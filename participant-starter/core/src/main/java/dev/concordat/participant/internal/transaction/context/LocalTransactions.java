@@ -68,6 +68,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private boolean completing;
         private boolean committing;
         private boolean connectionFailed;
+        private boolean written;
+        private Runnable afterCommittedWrite = () -> {};
         private final List<LastWrite> lastWrites = new ArrayList<>(0);
 
         private LocalTransaction(
@@ -169,6 +171,16 @@ public final class LocalTransactions implements TransactionExecutionListener {
             lastWrites.forEach(LastWrite::write);
         }
 
+        /** Records that a statement has changed rows. */
+        public void markWritten() {
+            written = true;
+        }
+
+        /** Runs the action if this transaction commits after {@link #markWritten}. */
+        void afterCommittedWrite(Runnable action) {
+            afterCommittedWrite = action;
+        }
+
         void markConnectionFailed() {
             connectionFailed = true;
         }
@@ -182,6 +194,9 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
         private void onCommit() {
             lastWrites.forEach(write -> write.onCompleted(true));
+            if (written) {
+                afterCommittedWrite.run();
+            }
             if (scope != null && !independent && scope.branches().local().hasMissingWork()) {
                 scope.branches().local().recordCommit(LocalWorkResolver.current());
             }

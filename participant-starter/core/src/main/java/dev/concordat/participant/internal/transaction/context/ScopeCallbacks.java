@@ -135,12 +135,17 @@ public final class ScopeCallbacks implements ScopeExtension {
     }
 
     private Entry addEntry(TransactionSynchronization callback) {
-        Entry entry = new Entry(new DeferredCallback(scope.transaction(), callback, threadLocals.capture()));
+        Entry entry = new Entry(defer(callback));
         synchronized (this) {
             requireOpen();
             entries.add(entry);
+            scope.pendingCallbacks().add(callback);
         }
         return entry;
+    }
+
+    private DeferredCallback defer(TransactionSynchronization callback) {
+        return new DeferredCallback(scope.transaction(), callback, threadLocals.capture(), scope.pendingCallbacks());
     }
 
     /** Adds work that runs inside the transaction, once the scope's own work has succeeded. */
@@ -168,7 +173,7 @@ public final class ScopeCallbacks implements ScopeExtension {
                 eviction.run();
             }
         };
-        DeferredCallback deferred = new DeferredCallback(scope.transaction(), callback, threadLocals.capture());
+        DeferredCallback deferred = defer(callback);
         synchronized (this) {
             if (!closed) {
                 requireOpen();

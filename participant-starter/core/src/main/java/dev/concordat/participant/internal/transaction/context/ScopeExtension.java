@@ -7,7 +7,7 @@ import dev.concordat.protocol.TransactionHeader;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A feature's state in one scope. It is added before the scope is bound, and may be called on any of the scope's threads. */
+/** A feature's state in one scope. It may be called on any of the scope's threads. */
 public interface ScopeExtension {
 
     /** Returns the header of an outgoing call. */

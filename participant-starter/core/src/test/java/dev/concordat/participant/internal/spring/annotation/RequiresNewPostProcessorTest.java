@@ -164,7 +164,7 @@ class RequiresNewPostProcessorTest {
 
         processed(early);
 
-        assertThat(((Advised) early).getAdvisors()).hasSize(advisors).hasSize(4);
+        assertThat(((Advised) early).getAdvisors()).hasSize(advisors).hasSize(5);
     }
 
     @Test

@@ -1,0 +1,104 @@
+package dev.concordat.participant.statements;
+
+import static dev.concordat.participant.statements.StatementsService.add;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopeLocks;
+import dev.concordat.participant.statements.StatementsService.Caller;
+import dev.concordat.protocol.PrepareMode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests the warning of a query under a lock that is newer than the query's snapshot. */
+@ExtendWith(OutputCaptureExtension.class)
+abstract class LateLocksContract {
+
+    private static final String WARNING = "snapshot that is older than its lock";
+    private static final String READ = "select count(*) from item";
+
+    private final StatementsService service;
+
+    LateLocksContract(StatementsService service) {
+        this.service = service;
+    }
+
+    @AfterEach
+    void clear() {
+        service.clear();
+    }
+
+    @Test
+    void laterCallThatLocksAndReadsWarnsOnce(CapturedOutput output) throws Exception {
+        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+
+        for (String item : new String[] {"a", "b", "c"}) {
+            call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+                GlobalTransactionContext.lock(item);
+                service.jdbc.execute(READ);
+                add(service.jdbc, item);
+            });
+        }
+
+        assertThat(output.getAll())
+                .containsOnlyOnce(WARNING)
+                .contains("FOR UPDATE", "at=" + LateLocksContract.class.getName());
+    }
+
+    @Test
+    void earlyBranchThatLocksBetweenTwoReadsWarns(CapturedOutput output) throws Exception {
+        call(service.new Caller(false, PrepareMode.ON_RETURN), TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+            service.jdbc.execute(READ);
+            GlobalTransactionContext.lock("a");
+            service.jdbc.execute(READ);
+        });
+
+        assertThat(output).contains(WARNING);
+    }
+
+    @Test
+    void lockThatPrecedesTheSnapshotMayBeTakenAgain(CapturedOutput output) throws Exception {
+        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+
+        for (int i = 0; i < 2; i++) {
+            call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+                GlobalTransactionContext.lock("a");
+                service.jdbc.execute(READ);
+            });
+        }
+
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    void remediesAreNotWarnedOf(CapturedOutput output) throws Exception {
+        call(service.new Caller(true, PrepareMode.ON_REQUEST), TransactionDefinition.ISOLATION_READ_COMMITTED, () -> {
+            service.jdbc.execute(READ);
+            GlobalTransactionContext.lock("a");
+            service.jdbc.execute(READ);
+        });
+        call(service.new Caller(true, PrepareMode.ON_REQUEST), TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+            service.jdbc.execute(READ);
+            GlobalTransactionContext.lock("a");
+            service.jdbc.execute("select name from item where id = 1 for update");
+        });
+
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    private void call(Caller caller, int isolation, Runnable work) throws Exception {
+        TransactionTemplate local = service.local("main");
+        local.setIsolationLevel(isolation);
+        caller.call(() -> {
+            BranchScope scope = BranchScope.current().orElseThrow();
+            scope.extend(new ScopeLocks(scope, (holder, names, maxWait) -> {}, false));
+            local.executeWithoutResult(status -> work.run());
+        });
+    }
+}
