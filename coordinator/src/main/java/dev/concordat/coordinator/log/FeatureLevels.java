@@ -29,8 +29,6 @@ public final class FeatureLevels {
     public static final int JOINT_ENTRIES = 4;
     /** The level required to write operations on locks, and the abort of a deadlock's victim. */
     public static final int LOCKS = 6;
-    /** The level from which every leader collects the branches that commits have omitted. */
-    public static final int UNLISTED_BRANCHES = 10;
     /** The level required to write sagas and their steps. */
     public static final int SAGAS = 8;
     /** The level required to suspend and resume sagas. */
@@ -38,6 +36,8 @@ public final class FeatureLevels {
 
     /** The level required to write tickets, reported calls and their count. */
     public static final int TICKETS = 10;
+    /** The level from which every leader collects the branches that commits have omitted. */
+    public static final int UNLISTED_BRANCHES = 10;
 
     private static final int FIRST = 1;
     private static final int HELD_BRANCHES = 2;
