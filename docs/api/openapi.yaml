@@ -1,19 +1,24 @@
 openapi: 3.1.0
 info:
   title: Concordat coordinator
-  description: "Two-phase commit coordinator for distributed transactions. Any node\
-    \ serves every request. Unknown fields, wrong types and nulls in requests are\
-    \ rejected; commit and abort are idempotent and always return the same result."
+  description: Two-phase commit coordinator for distributed transactions. Any node
+    serves every request. Unknown fields and wrong types in requests are rejected;
+    commit and abort are idempotent and always return the same result. A newer coordinator
+    may add fields and enum values to its responses.
   version: "1"
 servers:
 - url: http://127.0.0.1:8700
   description: a single local node
+security:
+- token: []
+- {}
 paths:
   /v1/cluster:
     get:
       tags:
       - Operators
       summary: Show the cluster as this node sees it
+      description: "Roles: client, participant, viewer, operator."
       operationId: cluster
       responses:
         "200":
@@ -34,7 +39,8 @@ paths:
       - Operators
       summary: Download a backup
       description: "A consistent copy of everything acknowledged before this request.\
-        \ The file ends with its own digest, so a truncated file is rejected on restore."
+        \ The file ends with its own digest, so a truncated file is rejected on restore.\
+        \ Roles: operator."
       operationId: backup
       responses:
         "200":
@@ -55,6 +61,7 @@ paths:
       tags:
       - Operators
       summary: Transfer leadership to a voter
+      description: "Roles: operator."
       operationId: transferLeadership
       parameters:
       - name: reason
@@ -86,8 +93,8 @@ paths:
       tags:
       - Operators
       summary: "Add a node, promote a standby or demote a voter"
-      description: A new node catches up before it votes. Only one change runs at
-        a time; repeating the request resumes it.
+      description: "A new node catches up before it votes. Only one change runs at\
+        \ a time; repeating the request resumes it. Roles: operator."
       operationId: seatMember
       parameters:
       - name: node
@@ -123,7 +130,8 @@ paths:
       tags:
       - Operators
       summary: Remove a node permanently
-      description: A leader transfers leadership first. The node id can never be reused.
+      description: "A leader transfers leadership first. The node id can never be\
+        \ reused. Roles: operator."
       operationId: removeMember
       parameters:
       - name: node
@@ -155,7 +163,7 @@ paths:
       - Operators
       summary: Move log time back to the corrected clock
       description: "Has no effect unless log time is ahead. Forgotten transactions\
-        \ stay forgotten, and fencing tokens do not fall."
+        \ stay forgotten, and fencing tokens do not fall. Roles: operator."
       operationId: rewindTime
       parameters:
       - name: reason
@@ -187,6 +195,7 @@ paths:
       tags:
       - Operators
       summary: Write a snapshot on this node now
+      description: "Roles: operator."
       operationId: takeSnapshot
       requestBody:
         content:
@@ -216,7 +225,7 @@ paths:
         \ the header Concordat-Await the request waits briefly for them. Every branch\
         \ must have its vote, unless requestVotes is true. The votes of held branches\
         \ are then requested together. A commit that still lacks a vote after 200\
-        \ ms gets 503 votes-pending, and must be sent alone."
+        \ ms gets 503 votes-pending, and must be sent alone. Roles: client, operator."
       operationId: commits
       requestBody:
         content:
@@ -242,6 +251,7 @@ paths:
       tags:
       - Cuts
       summary: Report the result of a snapshot or restore-point order
+      description: "Roles: participant, operator."
       operationId: reportCut
       requestBody:
         content:
@@ -268,7 +278,7 @@ paths:
       - Cuts
       summary: Take consistent snapshots of the participants' databases
       description: "The timeout is PT30S by default, and is reduced to PT5M, or PT1H\
-        \ for operators. Only operators create restore points."
+        \ for operators. Only operators create restore points. Roles: client, operator."
       operationId: takeCut
       requestBody:
         content:
@@ -294,6 +304,7 @@ paths:
       tags:
       - Cuts
       summary: Release a reader's snapshots
+      description: "Roles: client, operator."
       operationId: releaseCut
       parameters:
       - name: cut
@@ -316,7 +327,7 @@ paths:
       - Locks
       summary: List recent deadlocks
       description: "The last 100 that the current leader has broken since it started,\
-        \ newest first."
+        \ newest first. Roles: viewer, operator."
       operationId: deadlocks
       responses:
         "200":
@@ -337,7 +348,7 @@ paths:
       - Cuts
       summary: Hold back commits while another cluster takes a cut
       description: "The gate opens when a commit has waited for 250 ms, or after 2\
-        \ s."
+        \ s. Roles: client, operator."
       operationId: closeGate
       parameters:
       - name: gate
@@ -368,7 +379,8 @@ paths:
       tags:
       - Cuts
       summary: Open and validate a gate
-      description: "After any other response than 204, the cut must not be used."
+      description: "After any other response than 204, the cut must not be used. Roles:\
+        \ client, operator."
       operationId: openGate
       parameters:
       - name: gate
@@ -395,11 +407,11 @@ paths:
       tags:
       - History
       summary: "Search finished transactions, newest first"
-      description: All given criteria must match. from (inclusive) and to (exclusive)
-        are timestamps such as 2026-03-01T12:00:00Z and apply to the creation time;
-        reason is the abort reason. limit is 1 to 500 (default 50); after is the value
-        of next from the previous page. gaps lists the periods for which transactions
-        may be missing.
+      description: "All given criteria must match. from (inclusive) and to (exclusive)\
+        \ are timestamps such as 2026-03-01T12:00:00Z and apply to the creation time;\
+        \ reason is the abort reason. limit is 1 to 500 (default 50); after is the\
+        \ value of next from the previous page. gaps lists the periods for which transactions\
+        \ may be missing. Roles: client, viewer, operator."
       operationId: searchHistory
       parameters:
       - name: from
@@ -416,7 +428,7 @@ paths:
         in: query
         required: false
         schema:
-          type: string
+          $ref: "#/components/schemas/TransactionStatus"
       - name: participant
         in: query
         required: false
@@ -431,12 +443,13 @@ paths:
         in: query
         required: false
         schema:
-          type: string
+          $ref: "#/components/schemas/AbortReason"
       - name: limit
         in: query
         required: false
         schema:
-          type: string
+          type: integer
+          format: int32
       - name: after
         in: query
         required: false
@@ -463,7 +476,8 @@ paths:
       description: "All given criteria must match. from (inclusive) and to (exclusive)\
         \ are timestamps such as 2026-03-01T12:00:00Z and apply to the time of the\
         \ action; action is its kind, such as resolve or retry. limit is 1 to 500\
-        \ (default 50); after is the value of next from the previous page."
+        \ (default 50); after is the value of next from the previous page. Roles:\
+        \ viewer, operator."
       operationId: searchActions
       parameters:
       - name: from
@@ -495,7 +509,8 @@ paths:
         in: query
         required: false
         schema:
-          type: string
+          type: integer
+          format: int32
       - name: after
         in: query
         required: false
@@ -521,7 +536,7 @@ paths:
       summary: "Show a finished transaction, even one that the coordinators no longer\
         \ retain"
       description: "A transaction is recorded within seconds of its completion, and\
-        \ kept for concordat.history.keep."
+        \ kept for concordat.history.keep. Roles: client, viewer, operator."
       operationId: getFinished
       parameters:
       - name: id
@@ -547,11 +562,12 @@ paths:
       tags:
       - Locks
       summary: "Show a lock, named in the query"
+      description: "Roles: client, participant, viewer, operator."
       operationId: getLockByQuery
       parameters:
       - name: name
         in: query
-        required: false
+        required: true
         schema:
           type: string
       responses:
@@ -571,11 +587,12 @@ paths:
       tags:
       - Locks
       summary: "Acquire or renew a timed lock, named in the query"
+      description: "Roles: client, participant, operator."
       operationId: acquireLockByQuery
       parameters:
       - name: name
         in: query
-        required: false
+        required: true
         schema:
           type: string
       requestBody:
@@ -601,16 +618,17 @@ paths:
       tags:
       - Locks
       summary: "Release a timed lock, named in the query"
+      description: "Roles: client, participant, operator."
       operationId: releaseLockByQuery
       parameters:
       - name: name
         in: query
-        required: false
+        required: true
         schema:
           type: string
       - name: token
         in: query
-        required: false
+        required: true
         schema:
           type: string
       responses:
@@ -627,15 +645,16 @@ paths:
       tags:
       - Locks
       summary: "List the locks that are held or waited for, by name"
-      description: limit is 1 to 500 (default 50); after is the value of next from
-        the previous page.
+      description: "limit is 1 to 500 (default 50); after is the value of next from\
+        \ the previous page. Roles: viewer, operator."
       operationId: listLocks
       parameters:
       - name: limit
         in: query
         required: false
         schema:
-          type: string
+          type: integer
+          format: int32
       - name: after
         in: query
         required: false
@@ -659,6 +678,7 @@ paths:
       tags:
       - Locks
       summary: Show a lock with its holder and its waiters
+      description: "Roles: client, participant, viewer, operator."
       operationId: getLock
       parameters:
       - name: name
@@ -684,7 +704,7 @@ paths:
       - Locks
       summary: Acquire or renew a timed lock
       description: "The ttl starts at the grant or the renewal. With token, the request\
-        \ only renews."
+        \ only renews. Roles: client, participant, operator."
       operationId: acquireLock
       parameters:
       - name: name
@@ -715,6 +735,7 @@ paths:
       tags:
       - Locks
       summary: Release a timed lock by its token
+      description: "Roles: client, participant, operator."
       operationId: releaseLock
       parameters:
       - name: name
@@ -724,7 +745,7 @@ paths:
           type: string
       - name: token
         in: query
-        required: false
+        required: true
         schema:
           type: string
       responses:
@@ -742,7 +763,7 @@ paths:
       - Participants
       summary: Query the outcomes of prepared branches
       description: "Returns commit, abort or pending, in request order. expired: true\
-        \ durably aborts an unknown transaction."
+        \ durably aborts an unknown transaction. Roles: participant, operator."
       operationId: outcomes
       requestBody:
         content:
@@ -768,6 +789,7 @@ paths:
       tags:
       - Participants
       summary: "List participants, their instances and their unacknowledged decisions"
+      description: "Roles: participant, viewer, operator."
       operationId: participants
       responses:
         "200":
@@ -787,8 +809,9 @@ paths:
       tags:
       - Participants
       summary: Register an instance or renew its lease
-      description: The default ttl is PT15S; renew it every PT5S. With a channel the
-        instance polls for its orders; without one it receives callbacks at its url.
+      description: "The default ttl is PT15S; renew it every PT5S. With a channel\
+        \ the instance polls for its orders; without one it receives callbacks at\
+        \ its url. Roles: participant, operator."
       operationId: register
       parameters:
       - name: name
@@ -824,6 +847,7 @@ paths:
       tags:
       - Participants
       summary: Remove an instance
+      description: "Roles: participant, operator."
       operationId: deregister
       parameters:
       - name: name
@@ -850,8 +874,9 @@ paths:
       tags:
       - Participants
       summary: Report results and wait for the next order
-      description: For instances that registered with a channel. The timeout is at
-        most PT10S; without one the request only reports results.
+      description: "For instances that registered with a channel. The timeout is at\
+        \ most PT10S; without one the request only reports results. Roles: participant,\
+        \ operator."
       operationId: poll
       requestBody:
         content:
@@ -877,8 +902,8 @@ paths:
       tags:
       - Transactions
       summary: List the active sagas that are not suspended
-      description: The 100 that have been running longest. The process of an old one
-        has probably died.
+      description: "The 100 that have been running longest. The process of an old\
+        \ one has probably died. Roles: viewer, operator."
       operationId: listRunningSagas
       responses:
         "200":
@@ -898,7 +923,8 @@ paths:
       - Transactions
       summary: Begin a saga with a new id
       description: "A saga is a transaction whose steps are cancelled one at a time,\
-        \ last first. The default timeout is PT60S, and the maximum is max-saga-lifetime."
+        \ last first. The default timeout is PT60S, and the maximum is max-saga-lifetime.\
+        \ Roles: client, operator."
       operationId: beginSaga
       requestBody:
         content:
@@ -923,6 +949,7 @@ paths:
       tags:
       - Transactions
       summary: Show whether an active saga is running or suspended
+      description: "Roles: client, viewer, operator."
       operationId: getSaga
       parameters:
       - name: id
@@ -948,7 +975,7 @@ paths:
       - Transactions
       summary: Begin a saga with the given id
       description: "Idempotent: a repeated request changes neither the name nor the\
-        \ deadline."
+        \ deadline. Roles: client, operator."
       operationId: beginSagaWithId
       parameters:
       - name: id
@@ -985,8 +1012,8 @@ paths:
       tags:
       - Transactions
       summary: Start the next turn of a suspended saga
-      description: Only for the saga's owner. Idempotent for a claim. Aborts the saga
-        if its running turn has exceeded its timeout.
+      description: "Only for the saga's owner. Idempotent for a claim. Aborts the\
+        \ saga if its running turn has exceeded its timeout. Roles: client, operator."
       operationId: resumeSaga
       parameters:
       - name: id
@@ -1019,7 +1046,7 @@ paths:
       - Transactions
       summary: "End a turn in a saga, and leave the saga open"
       description: "Only for the saga's owner. Idempotent: it has no effect once the\
-        \ turn has ended."
+        \ turn has ended. Roles: client, operator."
       operationId: suspendSaga
       parameters:
       - name: id
@@ -1051,16 +1078,16 @@ paths:
       tags:
       - Transactions
       summary: "List transactions, newest first"
-      description: All given criteria must match. olderThan is a duration (PT5M);
-        limit is 1 to 500 (default 50); after is the value of next from the previous
-        page.
+      description: "All given criteria must match. olderThan is a duration (PT5M);\
+        \ limit is 1 to 500 (default 50); after is the value of next from the previous\
+        \ page. Roles: viewer, operator."
       operationId: list
       parameters:
       - name: status
         in: query
         required: false
         schema:
-          type: string
+          $ref: "#/components/schemas/TransactionStatus"
       - name: participant
         in: query
         required: false
@@ -1080,7 +1107,8 @@ paths:
         in: query
         required: false
         schema:
-          type: string
+          type: integer
+          format: int32
       - name: after
         in: query
         required: false
@@ -1106,7 +1134,7 @@ paths:
       description: "The default timeout is PT60S, and the maximum is the cluster's\
         \ max-lifetime. A transaction that is not committed in time is aborted. Send\
         \ the context of the response as the header Concordat-Transaction with each\
-        \ call to a service."
+        \ call to a service. Roles: client, operator."
       operationId: begin
       requestBody:
         content:
@@ -1131,6 +1159,7 @@ paths:
       tags:
       - Transactions
       summary: Show a transaction with its branches and its timeline
+      description: "Roles: client, viewer, operator."
       operationId: get
       parameters:
       - name: id
@@ -1156,7 +1185,8 @@ paths:
       tags:
       - Transactions
       summary: Decide to abort
-      description: "Durable even for an unknown id: a later commit of that id is rejected."
+      description: "Durable even for an unknown id: a later commit of that id is rejected.\
+        \ Roles: client, operator."
       operationId: abort
       parameters:
       - name: id
@@ -1189,7 +1219,8 @@ paths:
       summary: "Enlist a branch, or add its vote"
       description: "If the branch has no vote, the coordinator requests it from the\
         \ participant at commit. A saga's step (kind: step) is enlisted before its\
-        \ work, and is cancelled unless it has a vote."
+        \ work, and is cancelled unless it has a vote. Roles: client, participant,\
+        \ operator."
       operationId: enlist
       parameters:
       - name: id
@@ -1227,8 +1258,8 @@ paths:
       tags:
       - Operators
       summary: Manually resolve a branch that can never acknowledge
-      description: Record the outcome that you found at the participant. A resolved
-        transaction is kept permanently.
+      description: "Record the outcome that you found at the participant. A resolved\
+        \ transaction is kept permanently. Roles: operator."
       operationId: resolve
       parameters:
       - name: id
@@ -1266,7 +1297,8 @@ paths:
       - Participants
       summary: Report a call with a ticket before responding to it
       description: "Sent by a service, not by its caller. Idempotent for a call id.\
-        \ A report with a veto aborts the transaction, and gets 409."
+        \ A report with a veto aborts the transaction, and gets 409. Roles: participant,\
+        \ operator."
       operationId: reportCall
       parameters:
       - name: id
@@ -1298,7 +1330,7 @@ paths:
         \ number as calls. The transaction commits with exactly that many, or aborts.\
         \ Any given branches are added to those enlisted; with them, no earlier begin\
         \ or enlist request is needed. Idempotent: the same body always gets the same\
-        \ response."
+        \ response. Roles: client, operator."
       operationId: commit
       parameters:
       - name: Concordat-Receipts
@@ -1337,7 +1369,7 @@ paths:
       summary: Acquire locks until the transaction has finished
       description: "All or none, re-entrant, in order of arrival. Without wait, the\
         \ request does not queue. It begins an unknown transaction, even if the locks\
-        \ are held."
+        \ are held. Roles: client, participant, operator."
       operationId: acquireTransactionLocks
       parameters:
       - name: id
@@ -1369,6 +1401,7 @@ paths:
       tags:
       - Operators
       summary: "Reset the back-off and deliver now, including hazards"
+      description: "Roles: operator."
       operationId: retry
       parameters:
       - name: id
@@ -1399,7 +1432,8 @@ paths:
       tags:
       - Participants
       summary: Check the ticket of a call before handling it
-      description: "Sent by a service, not by its caller. It stores nothing."
+      description: "Sent by a service, not by its caller. It stores nothing. Roles:\
+        \ participant, operator."
       operationId: checkTicket
       parameters:
       - name: id
@@ -1433,7 +1467,8 @@ paths:
       summary: List the branches that were rolled back because the commit omitted
         them
       description: "A branch appears once its participant has inquired about it. The\
-        \ nodes keep the last 10,000 in memory, so an empty list proves nothing."
+        \ nodes keep the last 10,000 in memory, so an empty list proves nothing. Roles:\
+        \ viewer, operator."
       operationId: unlisted
       parameters:
       - name: id
@@ -1461,7 +1496,7 @@ paths:
       summary: "List transactions that are open or prepared, and have no decision"
       description: "Those that participants inquired about or reported at this node\
         \ in the last 30 seconds, oldest first, at most 500. Each node has its own\
-        \ list. status is unknown, active or lost."
+        \ list. status is unknown, active or lost. Roles: viewer, operator."
       operationId: undecided
       responses:
         "200":
@@ -1481,7 +1516,7 @@ paths:
       - Transactions
       summary: Report the open transactions of an instance
       description: "Replaces the instance's previous report at this node. It is only\
-        \ shown to operators, and not stored."
+        \ shown to operators, and not stored. Roles: client, participant, operator."
       operationId: reportOpen
       requestBody:
         content:
@@ -1503,8 +1538,9 @@ paths:
       tags:
       - Locks
       summary: Report the slow lock waits of one database
-      description: Repeat the report at least every 500 ms while there are waits.
-        Cancel the statements of the victims in the response.
+      description: "Repeat the report at least every 500 ms while there are waits.\
+        \ Cancel the statements of the victims in the response. Roles: participant,\
+        \ operator."
       operationId: reportWaits
       requestBody:
         content:
@@ -1527,397 +1563,91 @@ paths:
                 $ref: "#/components/schemas/Problem"
 components:
   schemas:
-    TransactionLocksRequest:
+    AbortReason:
+      type: string
+      enum:
+      - vote-refused
+      - participant-unreachable
+      - prepare-timeout
+      - deadline-passed
+      - requested
+      - in-doubt-inquiry
+      - deadlock
+      examples:
+      - vote-refused
+    AbortRequest:
       type: object
+      examples:
+      - reason: the customer has cancelled
       properties:
-        names:
-          type: array
-          items:
-            type: string
-        wait:
-          type: string
-          format: duration
-        timeout:
-          type: string
-          format: duration
-        name:
-          type: string
-        participant:
-          type: string
-    LockView:
-      type: object
-      properties:
-        name:
-          type: string
-        holder:
-          type: string
-        transaction:
-          type: string
-        owner:
-          type: string
-        token:
-          type: integer
-          format: int64
-        acquiredAt:
-          type: string
-          format: date-time
-        expiresAt:
-          type: string
-          format: date-time
-        waiters:
-          type: array
-          items:
-            $ref: "#/components/schemas/LockWaiterView"
-    LockWaiterView:
-      type: object
-      properties:
-        holder:
-          type: string
-        transaction:
-          type: string
-        since:
-          type: string
-          format: date-time
-        until:
-          type: string
-          format: date-time
-    TransactionLocksView:
-      type: object
-      properties:
-        transaction:
-          type: string
-        deadline:
-          type: string
-          format: date-time
-        locks:
-          type: array
-          items:
-            $ref: "#/components/schemas/LockView"
-    SagaRequest:
-      type: object
-      properties:
-        name:
-          type: string
-        timeout:
-          type: string
-          format: duration
-    BranchView:
-      type: object
-      properties:
-        branch:
-          type: string
-        participant:
-          type: string
-        vote:
-          type: string
-        state:
-          type: string
-        attempts:
-          type: integer
-          format: int32
-        lastError:
-          type: string
-        nextAttemptAt:
-          type: string
-          format: date-time
-        acknowledgedAt:
-          type: string
-          format: date-time
-        instance:
-          type: string
-        kind:
-          type: string
-        waitsFor:
-          type: string
-    TimelineEvent:
-      type: object
-      properties:
-        at:
-          type: string
-          format: date-time
-        event:
-          type: string
-        detail:
-          type: string
-    TransactionView:
-      type: object
-      properties:
-        transaction:
-          type: string
-        name:
-          type: string
-        status:
-          type: string
-        decision:
-          type: string
         reason:
           type: string
-        createdAt:
-          type: string
-          format: date-time
-        deadline:
-          type: string
-          format: date-time
-        decidedAt:
-          type: string
-          format: date-time
-        completedAt:
-          type: string
-          format: date-time
         branches:
           type: array
           items:
-            $ref: "#/components/schemas/BranchView"
-        timeline:
+            $ref: "#/components/schemas/BranchRequest"
+    ActionPage:
+      type: object
+      examples:
+      - items:
+        - id: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          at: 2026-03-01T12:00:00Z
+          action: retry
+          operator: alice
+          transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+      properties:
+        items:
           type: array
           items:
-            $ref: "#/components/schemas/TimelineEvent"
-        summary:
-          type: boolean
-        trace:
+            $ref: "#/components/schemas/ActionView"
+        next:
           type: string
-        saga:
-          type: boolean
-    DatabaseRef:
+      required:
+      - items
+    ActionView:
       type: object
+      examples:
+      - id: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        at: 2026-03-01T12:00:00Z
+        action: retry
+        operator: alice
+        transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
       properties:
         id:
-          type: string
-        name:
-          type: string
-    LeaseRequest:
-      type: object
-      properties:
-        url:
-          type: string
-        ttl:
-          type: string
-          format: duration
-        channel:
-          type: string
-        databases:
-          type: array
-          items:
-            $ref: "#/components/schemas/DatabaseRef"
-    LeaseView:
-      type: object
-      properties:
-        participant:
-          type: string
-        instance:
-          type: string
-        url:
-          type: string
-        expiresAt:
-          type: string
-          format: date-time
-        cluster:
-          type: string
-        closedFor:
-          type: string
-        leader:
-          type: string
-        channel:
-          type: string
-    TimedLockRequest:
-      type: object
-      properties:
-        holder:
-          type: string
-        ttl:
-          type: string
-          format: duration
-        token:
-          type: integer
-          format: int64
-        wait:
-          type: string
-          format: duration
-    GateRequest:
-      type: object
-      properties:
-        participants:
-          type: array
-          items:
-            type: string
-    GateView:
-      type: object
-      properties:
-        cluster:
-          type: string
-        participants:
-          type: array
-          items:
-            type: string
-        token:
-          type: string
-    MemberRequest:
-      type: object
-      properties:
-        raftAddress:
-          type: string
-        url:
-          type: string
-        role:
-          type: string
-    ClusterView:
-      type: object
-      properties:
-        node:
-          type: string
-        leader:
-          type: string
-        term:
-          type: integer
-          format: int64
-        members:
-          type: array
-          items:
-            $ref: "#/components/schemas/MemberView"
-        log:
-          $ref: "#/components/schemas/LogView"
-        lostUntil:
-          type: string
-          format: date-time
-        cluster:
-          type: string
-    LogView:
-      type: object
-      properties:
-        lastIndex:
-          type: integer
-          format: int64
-        commitIndex:
-          type: integer
-          format: int64
-        appliedIndex:
-          type: integer
-          format: int64
-        snapshotIndex:
-          type: integer
-          format: int64
-    MemberView:
-      type: object
-      properties:
-        node:
-          type: string
-        role:
-          type: string
-        url:
-          type: string
-        matchIndex:
-          type: integer
-          format: int64
-        lastContactAt:
-          type: string
-          format: date-time
-        build:
-          type: string
-    Hold:
-      type: object
-      properties:
-        transaction:
-          type: string
-        server:
-          type: string
-        pid:
-          type: integer
-          format: int32
-    Holder:
-      type: object
-      properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        participant:
-          type: string
-        server:
-          type: string
-        pid:
-          type: integer
-          format: int32
-    Wait:
-      type: object
-      properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        wait:
-          type: string
-        holder:
-          $ref: "#/components/schemas/Holder"
-        cluster:
-          type: string
-        tables:
-          type: string
-    WaitsRequest:
-      type: object
-      properties:
-        participant:
-          type: string
-        instance:
-          type: string
-        waits:
-          type: array
-          items:
-            $ref: "#/components/schemas/Wait"
-        holds:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hold"
-        after:
-          type: string
-    DeadlockView:
-      type: object
-      properties:
-        victim:
-          type: string
-        cycle:
           type: string
         at:
           type: string
           format: date-time
-    WaitsResponse:
-      type: object
-      properties:
-        aborted:
-          type: array
-          items:
-            type: string
-        deadlocks:
-          type: array
-          items:
-            $ref: "#/components/schemas/DeadlockView"
-        receipt:
+        action:
           type: string
-    OpenReport:
-      type: object
-      properties:
-        participant:
+        operator:
           type: string
-        instance:
-          type: string
-        transactions:
-          type: array
-          items:
-            $ref: "#/components/schemas/OpenTransaction"
-    OpenTransaction:
-      type: object
-      properties:
         transaction:
           type: string
-        initiator:
+        branch:
           type: string
-        name:
+        outcome:
+          $ref: "#/components/schemas/VerifiedOutcome"
+        subject:
           type: string
-        holders:
-          type: array
-          items:
-            type: string
+        reason:
+          type: string
+      required:
+      - action
+      - at
+      - id
+    Await:
+      type: string
+      enum:
+      - completion
+      - decision
+      examples:
+      - completion
     BeginRequest:
       type: object
+      examples:
+      - name: transfer
+        timeout: PT30S
       properties:
         name:
           type: string
@@ -1926,17 +1656,28 @@ components:
           format: duration
     BegunView:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        name: transfer
+        status: active
+        createdAt: 2026-03-01T12:00:00Z
+        deadline: 2026-03-01T12:00:00Z
+        branches: []
+        timeline:
+        - at: 2026-03-01T12:00:00Z
+          event: begun
+        context: '"01KJMJ4M00VXZNTR5PDC2SC1VT";cluster="concordat";ticket="0123456789abcdef0123456789abcdef"'
       properties:
         transaction:
           type: string
         name:
           type: string
         status:
-          type: string
+          $ref: "#/components/schemas/TransactionStatus"
         decision:
-          type: string
+          $ref: "#/components/schemas/Decision"
         reason:
-          type: string
+          $ref: "#/components/schemas/AbortReason"
         createdAt:
           type: string
           format: date-time
@@ -1968,60 +1709,157 @@ components:
           description: The value for the header Concordat-Transaction of each call.
             Keep it secret. It is absent while a node of the cluster runs a version
             before 0.8
-    TicketRequest:
+      required:
+      - branches
+      - createdAt
+      - status
+      - timeline
+      - transaction
+    BranchCall:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
       properties:
-        ticket:
+        transaction:
           type: string
-    TicketView:
+        branch:
+          type: string
+        traceparent:
+          type: string
+      required:
+      - branch
+      - transaction
+    BranchKind:
+      type: string
+      enum:
+      - step
+      examples:
+      - step
+    BranchOutcome:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
+        outcome: commit
       properties:
-        name:
+        transaction:
           type: string
-        timeLeft:
+        branch:
           type: string
-          format: duration
-        locked:
+        outcome:
+          $ref: "#/components/schemas/Outcome"
+        forgottenBy:
+          type: string
+        resolved:
           type: boolean
-        holders:
-          type: array
-          items:
-            type: string
-    NoContent: {}
+      required:
+      - branch
+      - outcome
+      - transaction
     BranchRequest:
       type: object
+      examples:
+      - branch: "1"
+        participant: bank-a
+        instance: i-7
       properties:
         branch:
           type: string
         participant:
           type: string
         vote:
-          type: string
+          $ref: "#/components/schemas/ListedVote"
         callback:
           type: string
         instance:
           type: string
         kind:
-          type: string
-    CommitRequest:
+          $ref: "#/components/schemas/BranchKind"
+      required:
+      - branch
+      - participant
+    BranchResult:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
+        result: prepared
       properties:
-        calls:
+        transaction:
+          type: string
+        branch:
+          type: string
+        result:
+          $ref: "#/components/schemas/OrderResult"
+        detail:
+          type: string
+      required:
+      - branch
+      - result
+      - transaction
+    BranchState:
+      type: string
+      enum:
+      - enlisted
+      - prepared
+      - read-only
+      - committed
+      - aborted
+      - hazard
+      - resolved-by-operator
+      examples:
+      - enlisted
+    BranchView:
+      type: object
+      examples:
+      - branch: "1"
+        participant: bank-a
+        vote: prepared
+        state: committed
+        attempts: 1
+      properties:
+        branch:
+          type: string
+        participant:
+          type: string
+        vote:
+          $ref: "#/components/schemas/Vote"
+        state:
+          $ref: "#/components/schemas/BranchState"
+        attempts:
           type: integer
           format: int32
-          description: The number of successful calls that carried the context. A
-            repeated call counts once
-        timeout:
+        lastError:
           type: string
-          format: duration
-        branches:
-          type: array
-          items:
-            $ref: "#/components/schemas/BranchRequest"
-        await:
+        nextAttemptAt:
           type: string
+          format: date-time
+        acknowledgedAt:
+          type: string
+          format: date-time
+        instance:
+          type: string
+        kind:
+          $ref: "#/components/schemas/BranchKind"
+        waitsFor:
+          type: string
+      required:
+      - attempts
+      - branch
+      - participant
+      - state
     CallReport:
       type: object
+      examples:
+      - ticket: 0123456789abcdef0123456789abcdef
+        call: k3xz7q
+        participant: bank-a
+        branches:
+        - branch: k3xz7q
+          participant: bank-a
+          instance: i-7
+        receipts: '"k3xz7q";sum="9c41e07a55d3b218"'
       properties:
         ticket:
           type: string
@@ -2037,88 +1875,131 @@ components:
           type: string
         veto:
           type: string
-    ResolveRequest:
+      required:
+      - call
+      - participant
+      - ticket
+    CircuitState:
+      type: string
+      enum:
+      - closed
+      - open
+      examples:
+      - closed
+    ClosedPeriodView:
       type: object
+      examples:
+      - from: 2026-03-01T12:00:00Z
+        until: 2026-03-01T12:00:00Z
       properties:
-        outcome:
+        from:
           type: string
-        reason:
+          format: date-time
+        until:
           type: string
-    AbortRequest:
+          format: date-time
+      required:
+      - from
+      - until
+    ClusterView:
       type: object
+      examples:
+      - node: n1
+        term: 1
+        members:
+        - node: n1
+          role: leader
+        log:
+          lastIndex: 1
+          commitIndex: 1
+          appliedIndex: 1
+          snapshotIndex: 1
+        cluster: concordat
       properties:
-        reason:
+        node:
           type: string
+        leader:
+          type: string
+        term:
+          type: integer
+          format: int64
+        members:
+          type: array
+          items:
+            $ref: "#/components/schemas/MemberView"
+        log:
+          $ref: "#/components/schemas/LogView"
+        lostUntil:
+          type: string
+          format: date-time
+        cluster:
+          type: string
+      required:
+      - cluster
+      - log
+      - members
+      - node
+      - term
+    CommitRequest:
+      type: object
+      examples:
+      - calls: 2
+      properties:
+        calls:
+          type: integer
+          format: int32
+          description: The number of successful calls that carried the context. A
+            repeated call counts once
+        timeout:
+          type: string
+          format: duration
         branches:
           type: array
           items:
             $ref: "#/components/schemas/BranchRequest"
-    SuspendRequest:
+        await:
+          $ref: "#/components/schemas/Await"
+    CommitsRequest:
       type: object
+      examples:
+      - commits:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branches:
+          - branch: "1"
+            participant: bank-a
+            vote: prepared
       properties:
-        turn:
-          type: integer
-          format: int32
-        claim:
-          type: string
-        branches:
+        commits:
           type: array
           items:
-            $ref: "#/components/schemas/BranchRequest"
-    ResumeRequest:
-      type: object
-      properties:
-        turn:
-          type: integer
-          format: int32
-        claim:
-          type: string
-        timeout:
-          type: string
-          format: duration
-    BranchResult:
-      type: object
-      properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        result:
-          type: string
-        detail:
-          type: string
-    PollRequest:
-      type: object
-      properties:
-        participant:
-          type: string
-        channel:
-          type: string
-        slot:
-          type: integer
-          format: int32
-        timeout:
-          type: string
-          format: duration
-        order:
-          type: string
-        results:
-          type: array
-          items:
-            $ref: "#/components/schemas/BranchResult"
-        idle:
+            $ref: "#/components/schemas/GroupedCommit"
+        requestVotes:
           type: boolean
-    BranchCall:
+      required:
+      - commits
+    CommitsResponse:
       type: object
+      examples:
+      - answers:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          status: 200
+          body:
+            transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+            status: committing
       properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        traceparent:
-          type: string
+        answers:
+          type: array
+          items:
+            $ref: "#/components/schemas/GroupedAnswer"
+      required:
+      - answers
     CutOrder:
       type: object
+      examples:
+      - id: c-17
+        readers:
+        - bank-a
+        timeout: PT10S
       properties:
         id:
           type: string
@@ -2131,68 +2012,15 @@ components:
           format: duration
         restorePoint:
           type: string
-    PollOrder:
-      type: object
-      properties:
-        id:
-          type: string
-        action:
-          type: string
-        coordinator:
-          type: string
-        branches:
-          type: array
-          items:
-            $ref: "#/components/schemas/BranchCall"
-        instance:
-          type: string
-        cut:
-          $ref: "#/components/schemas/CutOrder"
-    PollResponse:
-      type: object
-      properties:
-        order:
-          $ref: "#/components/schemas/PollOrder"
-    Inquiry:
-      type: object
-      properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        expired:
-          type: boolean
-        participant:
-          type: string
-    OutcomesRequest:
-      type: object
-      properties:
-        inquiries:
-          type: array
-          items:
-            $ref: "#/components/schemas/Inquiry"
-    BranchOutcome:
-      type: object
-      properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        outcome:
-          type: string
-        forgottenBy:
-          type: string
-        resolved:
-          type: boolean
-    OutcomesResponse:
-      type: object
-      properties:
-        outcomes:
-          type: array
-          items:
-            $ref: "#/components/schemas/BranchOutcome"
+      required:
+      - id
+      - readers
+      - timeout
     CutRequest:
       type: object
+      examples:
+      - participants:
+        - bank-a
       properties:
         participants:
           type: array
@@ -2209,15 +2037,50 @@ components:
             $ref: "#/components/schemas/GateView"
         restorePoint:
           type: string
-    Pin:
+      required:
+      - participants
+    CutResult:
       type: object
+      examples:
+      - id: c-17
+        participant: bank-a
+        snapshots:
+        - participant: bank-a
+          database: d1k3xz
+          handle: 00000003-0000001B-1
+        clusters:
+        - concordat
       properties:
+        id:
+          type: string
         participant:
           type: string
-        channel:
+        snapshots:
+          type: array
+          items:
+            $ref: "#/components/schemas/DatabaseSnapshot"
+        clusters:
+          type: array
+          items:
+            type: string
+        error:
           type: string
+      required:
+      - clusters
+      - id
+      - participant
+      - snapshots
     CutView:
       type: object
+      examples:
+      - cut: c-17
+        participants:
+        - bank-a
+        snapshots:
+        - participant: bank-a
+          database: d1k3xz
+          handle: 00000003-0000001B-1
+        timeout: PT10S
       properties:
         cut:
           type: string
@@ -2234,8 +2097,30 @@ components:
           format: duration
         restorePoint:
           type: string
+      required:
+      - cut
+      - participants
+      - snapshots
+      - timeout
+    DatabaseRef:
+      type: object
+      examples:
+      - id: d1k3xz
+        name: bank
+      properties:
+        id:
+          type: string
+        name:
+          type: string
+      required:
+      - id
+      - name
     DatabaseSnapshot:
       type: object
+      examples:
+      - participant: bank-a
+        database: d1k3xz
+        handle: 00000003-0000001B-1
       properties:
         participant:
           type: string
@@ -2249,39 +2134,141 @@ components:
           type: string
         instance:
           type: string
-    CutResult:
+      required:
+      - database
+      - handle
+      - participant
+    DeadlockView:
       type: object
+      examples:
+      - victim: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        cycle: "01KJMJ4M00VXZNTR5PDC2SC1VT waits for 01KJMJ4M00Q8B6H2N4R7T9W3YZ, which\
+          \ waits for it"
+        at: 2026-03-01T12:00:00Z
       properties:
-        id:
+        victim:
           type: string
-        participant:
+        cycle:
           type: string
-        snapshots:
+        at:
+          type: string
+          format: date-time
+      required:
+      - at
+      - cycle
+      - victim
+    DeadlocksView:
+      type: object
+      examples:
+      - items:
+        - victim: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          cycle: "01KJMJ4M00VXZNTR5PDC2SC1VT waits for 01KJMJ4M00Q8B6H2N4R7T9W3YZ,\
+            \ which waits for it"
+          at: 2026-03-01T12:00:00Z
+      properties:
+        items:
           type: array
           items:
-            $ref: "#/components/schemas/DatabaseSnapshot"
-        clusters:
+            $ref: "#/components/schemas/DeadlockView"
+      required:
+      - items
+    Decision:
+      type: string
+      enum:
+      - commit
+      - abort
+      examples:
+      - commit
+    EventKind:
+      type: string
+      enum:
+      - begun
+      - branch-enlisted
+      - branch-voted
+      - call-reported
+      - suspended
+      - resumed
+      - commit-decided
+      - abort-decided
+      - branch-acknowledged
+      - branch-hazard
+      - retry-requested
+      - branch-resolved
+      - completed
+      examples:
+      - begun
+    GapView:
+      type: object
+      examples:
+      - from: 2026-03-01T12:00:00Z
+        to: 2026-03-01T12:00:00Z
+      properties:
+        from:
+          type: string
+          format: date-time
+        to:
+          type: string
+          format: date-time
+      required:
+      - from
+      - to
+    GateRequest:
+      type: object
+      examples:
+      - participants:
+        - bank-a
+      properties:
+        participants:
           type: array
           items:
             type: string
-        error:
+      required:
+      - participants
+    GateView:
+      type: object
+      examples:
+      - cluster: concordat
+        participants:
+        - bank-a
+      properties:
+        cluster:
           type: string
-    Receipt:
-      type: object
-      properties:
-        needed:
-          type: boolean
-    CommitsRequest:
-      type: object
-      properties:
-        commits:
+        participants:
           type: array
           items:
-            $ref: "#/components/schemas/GroupedCommit"
-        requestVotes:
-          type: boolean
+            type: string
+        token:
+          type: string
+      required:
+      - cluster
+      - participants
+    GroupedAnswer:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        status: 200
+        body:
+          transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          status: committing
+      properties:
+        transaction:
+          type: string
+        status:
+          type: integer
+          format: int32
+        body: {}
+      required:
+      - body
+      - status
+      - transaction
     GroupedCommit:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branches:
+        - branch: "1"
+          participant: bank-a
+          vote: prepared
       properties:
         transaction:
           type: string
@@ -2293,211 +2280,26 @@ components:
           type: string
         receipts:
           type: string
-    CommitsResponse:
-      type: object
-      properties:
-        answers:
-          type: array
-          items:
-            $ref: "#/components/schemas/GroupedAnswer"
-    GroupedAnswer:
-      type: object
-      properties:
-        transaction:
-          type: string
-        status:
-          type: integer
-          format: int32
-        body: {}
-    SnapshotView:
-      type: object
-      properties:
-        snapshotIndex:
-          type: integer
-          format: int64
-    RewindRequest:
-      type: object
-      properties:
-        now:
-          type: string
-          format: date-time
-        wrongFor:
-          type: string
-          format: duration
-        margin:
-          type: string
-          format: duration
-    ClosedPeriodView:
-      type: object
-      properties:
-        from:
-          type: string
-          format: date-time
-        until:
-          type: string
-          format: date-time
-    RewindView:
-      type: object
-      properties:
-        logTime:
-          type: string
-          format: date-time
-        closed:
-          type: array
-          items:
-            $ref: "#/components/schemas/ClosedPeriodView"
-    LeaderRequest:
-      type: object
-      properties:
-        node:
-          type: string
-    UndecidedBranch:
-      type: object
-      properties:
-        branch:
-          type: string
-        participant:
-          type: string
-    UndecidedList:
-      type: object
-      properties:
-        transactions:
-          type: integer
-          format: int32
-        branches:
-          type: integer
-          format: int32
-        items:
-          type: array
-          items:
-            $ref: "#/components/schemas/UndecidedTransaction"
-    UndecidedTransaction:
-      type: object
-      properties:
-        transaction:
-          type: string
-        status:
-          type: string
-        createdAt:
-          type: string
-          format: date-time
-        branches:
-          type: array
-          items:
-            $ref: "#/components/schemas/UndecidedBranch"
-        initiator:
-          type: string
-        name:
-          type: string
-        holders:
-          type: array
-          items:
-            type: string
-    Page:
-      type: object
-      properties:
-        items:
-          type: array
-          items:
-            $ref: "#/components/schemas/TransactionView"
-        next:
-          type: string
-    UnlistedBranch:
-      type: object
-      properties:
-        transaction:
-          type: string
-        branch:
-          type: string
-        participant:
-          type: string
-    UnlistedList:
-      type: object
-      properties:
-        items:
-          type: array
-          items:
-            $ref: "#/components/schemas/UnlistedBranch"
-    RunningSagas:
-      type: object
-      properties:
-        items:
-          type: array
-          items:
-            $ref: "#/components/schemas/SagaView"
-    SagaView:
-      type: object
-      properties:
-        transaction:
-          type: string
-        name:
-          type: string
-        state:
-          type: string
-        turn:
-          type: integer
-          format: int32
-        since:
-          type: string
-          format: date-time
-        expiresAt:
-          type: string
-          format: date-time
-    InstanceView:
-      type: object
-      properties:
-        instance:
-          type: string
-        url:
-          type: string
-        up:
-          type: boolean
-        expiresAt:
-          type: string
-          format: date-time
-        channel:
-          type: string
-    ParticipantView:
-      type: object
-      properties:
-        participant:
-          type: string
-        instances:
-          type: array
-          items:
-            $ref: "#/components/schemas/InstanceView"
-        inDoubt:
-          type: integer
-          format: int32
-        circuit:
-          type: string
-    ParticipantsView:
-      type: object
-      properties:
-        participants:
-          type: array
-          items:
-            $ref: "#/components/schemas/ParticipantView"
-    LocksView:
-      type: object
-      properties:
-        items:
-          type: array
-          items:
-            $ref: "#/components/schemas/LockView"
-        next:
-          type: string
-    GapView:
-      type: object
-      properties:
-        from:
-          type: string
-          format: date-time
-        to:
-          type: string
-          format: date-time
+      required:
+      - branches
+      - transaction
     HistoryPage:
       type: object
+      examples:
+      - items:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          status: active
+          createdAt: 2026-03-01T12:00:00Z
+          branches:
+          - branch: "1"
+            participant: bank-a
+            vote: prepared
+            state: committed
+            attempts: 1
+          timeline:
+          - at: 2026-03-01T12:00:00Z
+            event: begun
+          recordedAt: 2026-03-01T12:00:00Z
       properties:
         items:
           type: array
@@ -2509,19 +2311,35 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/GapView"
+      required:
+      - items
     HistoryView:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        status: active
+        createdAt: 2026-03-01T12:00:00Z
+        branches:
+        - branch: "1"
+          participant: bank-a
+          vote: prepared
+          state: committed
+          attempts: 1
+        timeline:
+        - at: 2026-03-01T12:00:00Z
+          event: begun
+        recordedAt: 2026-03-01T12:00:00Z
       properties:
         transaction:
           type: string
         name:
           type: string
         status:
-          type: string
+          $ref: "#/components/schemas/TransactionStatus"
         decision:
-          type: string
+          $ref: "#/components/schemas/Decision"
         reason:
-          type: string
+          $ref: "#/components/schemas/AbortReason"
         createdAt:
           type: string
           format: date-time
@@ -2551,44 +2369,561 @@ components:
         recordedAt:
           type: string
           format: date-time
-    ActionPage:
+      required:
+      - branches
+      - createdAt
+      - recordedAt
+      - status
+      - timeline
+      - transaction
+    Hold:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        server: "7301948264017"
+        pid: 1
       properties:
-        items:
-          type: array
-          items:
-            $ref: "#/components/schemas/ActionView"
-        next:
+        transaction:
           type: string
-    ActionView:
+        server:
+          type: string
+        pid:
+          type: integer
+          format: int32
+      required:
+      - pid
+      - server
+      - transaction
+    Holder:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
+        participant: bank-a
       properties:
-        id:
-          type: string
-        at:
-          type: string
-          format: date-time
-        action:
-          type: string
-        operator:
-          type: string
         transaction:
           type: string
         branch:
           type: string
-        outcome:
+        participant:
           type: string
-        subject:
+        server:
           type: string
-        reason:
-          type: string
-    DeadlocksView:
+        pid:
+          type: integer
+          format: int32
+    Inquiry:
       type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
+      properties:
+        transaction:
+          type: string
+        branch:
+          type: string
+        expired:
+          type: boolean
+        participant:
+          type: string
+      required:
+      - branch
+      - transaction
+    InstanceView:
+      type: object
+      examples:
+      - instance: i-7
+        url: http://127.0.0.1:8081
+        up: true
+        expiresAt: 2026-03-01T12:00:00Z
+      properties:
+        instance:
+          type: string
+        url:
+          type: string
+        up:
+          type: boolean
+        expiresAt:
+          type: string
+          format: date-time
+        channel:
+          type: string
+      required:
+      - expiresAt
+      - instance
+      - up
+      - url
+    LeaderRequest:
+      type: object
+      examples:
+      - node: n1
+      properties:
+        node:
+          type: string
+      required:
+      - node
+    LeaseRequest:
+      type: object
+      examples:
+      - ttl: PT15S
+        channel: i-7
+      properties:
+        url:
+          type: string
+        ttl:
+          type: string
+          format: duration
+        channel:
+          type: string
+        databases:
+          type: array
+          items:
+            $ref: "#/components/schemas/DatabaseRef"
+    LeaseView:
+      type: object
+      examples:
+      - participant: bank-a
+        instance: i-7
+        url: http://127.0.0.1:8081
+        expiresAt: 2026-03-01T12:00:00Z
+      properties:
+        participant:
+          type: string
+        instance:
+          type: string
+        url:
+          type: string
+        expiresAt:
+          type: string
+          format: date-time
+        cluster:
+          type: string
+        closedFor:
+          type: string
+        leader:
+          type: string
+        channel:
+          type: string
+      required:
+      - expiresAt
+      - instance
+      - participant
+      - url
+    ListedVote:
+      type: string
+      enum:
+      - prepared
+      - read-only
+      examples:
+      - prepared
+    LockView:
+      type: object
+      examples:
+      - name: customer:7
+        holder: nightly-report
+        token: 1
+        acquiredAt: 2026-03-01T12:00:00Z
+        expiresAt: 2026-03-01T12:00:00Z
+      properties:
+        name:
+          type: string
+        holder:
+          type: string
+        transaction:
+          type: string
+        owner:
+          type: string
+        token:
+          type: integer
+          format: int64
+        acquiredAt:
+          type: string
+          format: date-time
+        expiresAt:
+          type: string
+          format: date-time
+        waiters:
+          type: array
+          items:
+            $ref: "#/components/schemas/LockWaiterView"
+      required:
+      - name
+    LockWaiterView:
+      type: object
+      examples:
+      - holder: nightly-report
+        since: 2026-03-01T12:00:00Z
+        until: 2026-03-01T12:00:00Z
+      properties:
+        holder:
+          type: string
+        transaction:
+          type: string
+        since:
+          type: string
+          format: date-time
+        until:
+          type: string
+          format: date-time
+      required:
+      - since
+      - until
+    LocksView:
+      type: object
+      examples:
+      - items:
+        - name: customer:7
+          holder: nightly-report
+          token: 1
+          acquiredAt: 2026-03-01T12:00:00Z
+          expiresAt: 2026-03-01T12:00:00Z
       properties:
         items:
           type: array
           items:
-            $ref: "#/components/schemas/DeadlockView"
+            $ref: "#/components/schemas/LockView"
+        next:
+          type: string
+      required:
+      - items
+    LogView:
+      type: object
+      examples:
+      - lastIndex: 1
+        commitIndex: 1
+        appliedIndex: 1
+        snapshotIndex: 1
+      properties:
+        lastIndex:
+          type: integer
+          format: int64
+        commitIndex:
+          type: integer
+          format: int64
+        appliedIndex:
+          type: integer
+          format: int64
+        snapshotIndex:
+          type: integer
+          format: int64
+      required:
+      - appliedIndex
+      - commitIndex
+      - lastIndex
+      - snapshotIndex
+    MemberRequest:
+      type: object
+      examples:
+      - raftAddress: 127.0.0.1:8804
+        url: http://127.0.0.1:8704
+        role: voter
+      properties:
+        raftAddress:
+          type: string
+        url:
+          type: string
+        role:
+          $ref: "#/components/schemas/SeatRole"
+      required:
+      - raftAddress
+      - role
+      - url
+    MemberRole:
+      type: string
+      enum:
+      - leader
+      - follower
+      - standby
+      examples:
+      - leader
+    MemberView:
+      type: object
+      examples:
+      - node: n1
+        role: leader
+      properties:
+        node:
+          type: string
+        role:
+          $ref: "#/components/schemas/MemberRole"
+        url:
+          type: string
+        matchIndex:
+          type: integer
+          format: int64
+        lastContactAt:
+          type: string
+          format: date-time
+        build:
+          type: string
+      required:
+      - node
+      - role
+    NoContent:
+      examples:
+      - {}
+    OpenReport:
+      type: object
+      examples:
+      - participant: bank-a
+        instance: i-7
+        transactions:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          holders:
+          - bank-a/i-7
+      properties:
+        participant:
+          type: string
+        instance:
+          type: string
+        transactions:
+          type: array
+          items:
+            $ref: "#/components/schemas/OpenTransaction"
+      required:
+      - instance
+      - participant
+      - transactions
+    OpenTransaction:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        holders:
+        - bank-a/i-7
+      properties:
+        transaction:
+          type: string
+        initiator:
+          type: string
+        name:
+          type: string
+        holders:
+          type: array
+          items:
+            type: string
+      required:
+      - holders
+      - transaction
+    OrderAction:
+      type: string
+      enum:
+      - prepare
+      - commit
+      - abort
+      - snapshot
+      - restore-point
+      - release
+      examples:
+      - prepare
+    OrderResult:
+      type: string
+      enum:
+      - prepared
+      - read-only
+      - refused
+      - done
+      - retry
+      - hazard
+      examples:
+      - prepared
+    Outcome:
+      type: string
+      enum:
+      - commit
+      - abort
+      - pending
+      examples:
+      - commit
+    OutcomesRequest:
+      type: object
+      examples:
+      - inquiries:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+      properties:
+        inquiries:
+          type: array
+          items:
+            $ref: "#/components/schemas/Inquiry"
+      required:
+      - inquiries
+    OutcomesResponse:
+      type: object
+      examples:
+      - outcomes:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+          outcome: commit
+      properties:
+        outcomes:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchOutcome"
+      required:
+      - outcomes
+    Page:
+      type: object
+      examples:
+      - items:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          name: transfer
+          status: committed
+          decision: commit
+          createdAt: 2026-03-01T12:00:00Z
+          decidedAt: 2026-03-01T12:00:00Z
+          completedAt: 2026-03-01T12:00:00Z
+          branches:
+          - branch: "1"
+            participant: bank-a
+            vote: prepared
+            state: committed
+            attempts: 1
+          timeline:
+          - at: 2026-03-01T12:00:00Z
+            event: begun
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/TransactionView"
+        next:
+          type: string
+      required:
+      - items
+    ParticipantView:
+      type: object
+      examples:
+      - participant: bank-a
+        instances:
+        - instance: i-7
+          url: http://127.0.0.1:8081
+          up: true
+          expiresAt: 2026-03-01T12:00:00Z
+        inDoubt: 1
+        circuit: closed
+      properties:
+        participant:
+          type: string
+        instances:
+          type: array
+          items:
+            $ref: "#/components/schemas/InstanceView"
+        inDoubt:
+          type: integer
+          format: int32
+        circuit:
+          $ref: "#/components/schemas/CircuitState"
+      required:
+      - circuit
+      - inDoubt
+      - instances
+      - participant
+    ParticipantsView:
+      type: object
+      examples:
+      - participants:
+        - participant: bank-a
+          instances:
+          - instance: i-7
+            url: http://127.0.0.1:8081
+            up: true
+            expiresAt: 2026-03-01T12:00:00Z
+          inDoubt: 1
+          circuit: closed
+      properties:
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/ParticipantView"
+      required:
+      - participants
+    Pin:
+      type: object
+      examples:
+      - participant: bank-a
+        channel: i-7
+      properties:
+        participant:
+          type: string
+        channel:
+          type: string
+      required:
+      - channel
+      - participant
+    PollOrder:
+      type: object
+      examples:
+      - id: 5f3a-17
+        action: prepare
+        coordinator: concordat
+        branches:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+        instance: i-7
+      properties:
+        id:
+          type: string
+        action:
+          $ref: "#/components/schemas/OrderAction"
+        coordinator:
+          type: string
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchCall"
+        instance:
+          type: string
+        cut:
+          $ref: "#/components/schemas/CutOrder"
+      required:
+      - action
+      - branches
+      - coordinator
+      - id
+    PollRequest:
+      type: object
+      examples:
+      - participant: bank-a
+        channel: i-7
+        slot: 1
+        timeout: PT10S
+      properties:
+        participant:
+          type: string
+        channel:
+          type: string
+        slot:
+          type: integer
+          format: int32
+        timeout:
+          type: string
+          format: duration
+        order:
+          type: string
+        results:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchResult"
+        idle:
+          type: boolean
+      required:
+      - channel
+      - participant
+      - slot
+    PollResponse:
+      type: object
+      examples:
+      - order:
+          id: 5f3a-17
+          action: prepare
+          coordinator: concordat
+          branches:
+          - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+            branch: "1"
+          instance: i-7
+      properties:
+        order:
+          $ref: "#/components/schemas/PollOrder"
     Problem:
       type: object
       description: "RFC 9457. The type is /concordat/problems/ and one of invalid-request\
@@ -2603,6 +2938,13 @@ components:
         \ rate-limited (429), internal-error (500), unavailable (503), overloaded\
         \ (503), votes-pending (503), cut-unavailable (503), history-unavailable (503),\
         \ outcome-unknown (504). This node explains it there."
+      examples:
+      - type: /concordat/problems/transaction-aborted
+        title: The transaction was aborted
+        status: 409
+        detail: The transaction was aborted because its deadline had passed.
+        transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        reason: deadline-passed
       properties:
         type:
           type: string
@@ -2619,8 +2961,8 @@ components:
           type: string
           description: present if the error concerns one
         reason:
-          type: string
-          description: "with transaction-aborted: the abort reason"
+          $ref: "#/components/schemas/AbortReason"
+          description: with transaction-aborted
         history:
           type: string
           description: "with outcome-forgotten, where a history is kept: the path\
@@ -2630,3 +2972,576 @@ components:
       - status
       - title
       - type
+    Receipt:
+      type: object
+      examples:
+      - needed: true
+      properties:
+        needed:
+          type: boolean
+      required:
+      - needed
+    ResolveRequest:
+      type: object
+      examples:
+      - outcome: committed
+        reason: the entry is in the ledger
+      properties:
+        outcome:
+          $ref: "#/components/schemas/VerifiedOutcome"
+        reason:
+          type: string
+      required:
+      - outcome
+      - reason
+    ResumeRequest:
+      type: object
+      examples:
+      - turn: 1
+        claim: request-42
+        timeout: PT10S
+      properties:
+        turn:
+          type: integer
+          format: int32
+        claim:
+          type: string
+        timeout:
+          type: string
+          format: duration
+      required:
+      - claim
+      - timeout
+      - turn
+    RewindRequest:
+      type: object
+      examples:
+      - now: 2026-03-01T12:00:00Z
+        wrongFor: PT10S
+      properties:
+        now:
+          type: string
+          format: date-time
+        wrongFor:
+          type: string
+          format: duration
+        margin:
+          type: string
+          format: duration
+      required:
+      - now
+      - wrongFor
+    RewindView:
+      type: object
+      examples:
+      - logTime: 2026-03-01T12:00:00Z
+        closed:
+        - from: 2026-03-01T12:00:00Z
+          until: 2026-03-01T12:00:00Z
+      properties:
+        logTime:
+          type: string
+          format: date-time
+        closed:
+          type: array
+          items:
+            $ref: "#/components/schemas/ClosedPeriodView"
+      required:
+      - closed
+      - logTime
+    RunningSagas:
+      type: object
+      examples:
+      - items:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          state: running
+          turn: 1
+          since: 2026-03-01T12:00:00Z
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/SagaView"
+      required:
+      - items
+    SagaRequest:
+      type: object
+      examples:
+      - name: transfer
+        timeout: PT1H
+      properties:
+        name:
+          type: string
+        timeout:
+          type: string
+          format: duration
+    SagaState:
+      type: string
+      enum:
+      - running
+      - suspended
+      examples:
+      - running
+    SagaView:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        state: running
+        turn: 1
+        since: 2026-03-01T12:00:00Z
+      properties:
+        transaction:
+          type: string
+        name:
+          type: string
+        state:
+          $ref: "#/components/schemas/SagaState"
+        turn:
+          type: integer
+          format: int32
+        since:
+          type: string
+          format: date-time
+        expiresAt:
+          type: string
+          format: date-time
+      required:
+      - since
+      - state
+      - transaction
+      - turn
+    SeatRole:
+      type: string
+      enum:
+      - voter
+      - standby
+      examples:
+      - voter
+    SnapshotView:
+      type: object
+      examples:
+      - snapshotIndex: 1
+      properties:
+        snapshotIndex:
+          type: integer
+          format: int64
+      required:
+      - snapshotIndex
+    SuspendRequest:
+      type: object
+      examples:
+      - turn: 1
+      properties:
+        turn:
+          type: integer
+          format: int32
+        claim:
+          type: string
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchRequest"
+      required:
+      - turn
+    TicketRequest:
+      type: object
+      examples:
+      - ticket: 0123456789abcdef0123456789abcdef
+      properties:
+        ticket:
+          type: string
+      required:
+      - ticket
+    TicketView:
+      type: object
+      examples:
+      - name: transfer
+        timeLeft: PT10S
+        locked: false
+        holders:
+        - bank-a
+      properties:
+        name:
+          type: string
+        timeLeft:
+          type: string
+          format: duration
+        locked:
+          type: boolean
+        holders:
+          type: array
+          items:
+            type: string
+      required:
+      - holders
+      - locked
+      - timeLeft
+    TimedLockRequest:
+      type: object
+      examples:
+      - holder: nightly-report
+        ttl: PT10S
+      properties:
+        holder:
+          type: string
+        ttl:
+          type: string
+          format: duration
+        token:
+          type: integer
+          format: int64
+        wait:
+          type: string
+          format: duration
+      required:
+      - holder
+      - ttl
+    TimelineEvent:
+      type: object
+      examples:
+      - at: 2026-03-01T12:00:00Z
+        event: begun
+      properties:
+        at:
+          type: string
+          format: date-time
+        event:
+          $ref: "#/components/schemas/EventKind"
+        detail:
+          type: string
+      required:
+      - at
+      - event
+    TransactionLocksRequest:
+      type: object
+      examples:
+      - names:
+        - customer:7
+      properties:
+        names:
+          type: array
+          items:
+            type: string
+        wait:
+          type: string
+          format: duration
+        timeout:
+          type: string
+          format: duration
+        name:
+          type: string
+        participant:
+          type: string
+      required:
+      - names
+    TransactionLocksView:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        deadline: 2026-03-01T12:00:00Z
+        locks:
+        - name: customer:7
+          holder: nightly-report
+          token: 1
+          acquiredAt: 2026-03-01T12:00:00Z
+          expiresAt: 2026-03-01T12:00:00Z
+      properties:
+        transaction:
+          type: string
+        deadline:
+          type: string
+          format: date-time
+        locks:
+          type: array
+          items:
+            $ref: "#/components/schemas/LockView"
+      required:
+      - deadline
+      - locks
+      - transaction
+    TransactionStatus:
+      type: string
+      enum:
+      - active
+      - committing
+      - committed
+      - aborting
+      - aborted
+      examples:
+      - active
+    TransactionView:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        name: transfer
+        status: committed
+        decision: commit
+        createdAt: 2026-03-01T12:00:00Z
+        decidedAt: 2026-03-01T12:00:00Z
+        completedAt: 2026-03-01T12:00:00Z
+        branches:
+        - branch: "1"
+          participant: bank-a
+          vote: prepared
+          state: committed
+          attempts: 1
+        timeline:
+        - at: 2026-03-01T12:00:00Z
+          event: begun
+      properties:
+        transaction:
+          type: string
+        name:
+          type: string
+        status:
+          $ref: "#/components/schemas/TransactionStatus"
+        decision:
+          $ref: "#/components/schemas/Decision"
+        reason:
+          $ref: "#/components/schemas/AbortReason"
+        createdAt:
+          type: string
+          format: date-time
+        deadline:
+          type: string
+          format: date-time
+        decidedAt:
+          type: string
+          format: date-time
+        completedAt:
+          type: string
+          format: date-time
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchView"
+        timeline:
+          type: array
+          items:
+            $ref: "#/components/schemas/TimelineEvent"
+        summary:
+          type: boolean
+        trace:
+          type: string
+        saga:
+          type: boolean
+      required:
+      - branches
+      - createdAt
+      - status
+      - timeline
+      - transaction
+    UndecidedBranch:
+      type: object
+      examples:
+      - branch: "1"
+      properties:
+        branch:
+          type: string
+        participant:
+          type: string
+      required:
+      - branch
+    UndecidedList:
+      type: object
+      examples:
+      - transactions: 1
+        branches: 1
+        items:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          status: active
+          createdAt: 2026-03-01T12:00:00Z
+          branches:
+          - branch: "1"
+          holders:
+          - bank-a/i-7
+      properties:
+        transactions:
+          type: integer
+          format: int32
+        branches:
+          type: integer
+          format: int32
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/UndecidedTransaction"
+      required:
+      - branches
+      - items
+      - transactions
+    UndecidedStatus:
+      type: string
+      enum:
+      - active
+      - unknown
+      - lost
+      examples:
+      - active
+    UndecidedTransaction:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        status: active
+        createdAt: 2026-03-01T12:00:00Z
+        branches:
+        - branch: "1"
+        holders:
+        - bank-a/i-7
+      properties:
+        transaction:
+          type: string
+        status:
+          $ref: "#/components/schemas/UndecidedStatus"
+        createdAt:
+          type: string
+          format: date-time
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/UndecidedBranch"
+        initiator:
+          type: string
+        name:
+          type: string
+        holders:
+          type: array
+          items:
+            type: string
+      required:
+      - branches
+      - createdAt
+      - holders
+      - status
+      - transaction
+    UnlistedBranch:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
+      properties:
+        transaction:
+          type: string
+        branch:
+          type: string
+        participant:
+          type: string
+      required:
+      - branch
+      - transaction
+    UnlistedList:
+      type: object
+      examples:
+      - items:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnlistedBranch"
+      required:
+      - items
+    VerifiedOutcome:
+      type: string
+      enum:
+      - committed
+      - aborted
+      examples:
+      - committed
+    Vote:
+      type: string
+      enum:
+      - prepared
+      - read-only
+      - refused
+      examples:
+      - prepared
+    Wait:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        wait: w-1
+        holder:
+          transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+          participant: bank-a
+      properties:
+        transaction:
+          type: string
+        branch:
+          type: string
+        wait:
+          type: string
+        holder:
+          $ref: "#/components/schemas/Holder"
+        cluster:
+          type: string
+        tables:
+          type: string
+      required:
+      - holder
+      - transaction
+      - wait
+    WaitsRequest:
+      type: object
+      examples:
+      - participant: bank-a
+        instance: i-7
+        waits:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          wait: w-1
+          holder:
+            transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+            branch: "1"
+            participant: bank-a
+      properties:
+        participant:
+          type: string
+        instance:
+          type: string
+        waits:
+          type: array
+          items:
+            $ref: "#/components/schemas/Wait"
+        holds:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hold"
+        after:
+          type: string
+      required:
+      - instance
+      - participant
+    WaitsResponse:
+      type: object
+      examples:
+      - aborted:
+        - 01KJMJ4M00VXZNTR5PDC2SC1VT
+        deadlocks:
+        - victim: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          cycle: "01KJMJ4M00VXZNTR5PDC2SC1VT waits for 01KJMJ4M00Q8B6H2N4R7T9W3YZ,\
+            \ which waits for it"
+          at: 2026-03-01T12:00:00Z
+        receipt: r-12
+      properties:
+        aborted:
+          type: array
+          items:
+            type: string
+        deadlocks:
+          type: array
+          items:
+            $ref: "#/components/schemas/DeadlockView"
+        receipt:
+          type: string
+      required:
+      - aborted
+      - deadlocks
+      - receipt
+  securitySchemes:
+    token:
+      type: http
+      description: "A token or JWT with one of the roles that the operation names.\
+        \ It is not needed with a client certificate, or at a node without tokens."
+      scheme: bearer

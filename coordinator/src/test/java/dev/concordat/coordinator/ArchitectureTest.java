@@ -60,9 +60,20 @@ class ArchitectureTest {
             Map.entry("console", List.of("config")),
             Map.entry("lra", List.of("config")),
             Map.entry("docs", List.of()),
+            Map.entry("openapi", List.of("config")),
             Map.entry(
                     "web",
-                    List.of("lra", "cut", "deadlock", "rest", "cluster", "history", "console", "docs", "config")),
+                    List.of(
+                            "lra",
+                            "cut",
+                            "deadlock",
+                            "rest",
+                            "cluster",
+                            "history",
+                            "console",
+                            "docs",
+                            "openapi",
+                            "config")),
             Map.entry("observability", List.of("lra", "cut", "deadlock", "config")),
             Map.entry("dispatch", List.of("lra", "config")),
             Map.entry("deadline", List.of("config")),
@@ -73,6 +84,7 @@ class ArchitectureTest {
             Map.entry(
                     "runtime",
                     List.of(
+                            "openapi",
                             "lra",
                             "cut",
                             "deadlock",
@@ -101,6 +113,7 @@ class ArchitectureTest {
             Map.entry(
                     "security",
                     List.of(
+                            "openapi",
                             "lra",
                             "cut",
                             "deadlock",
@@ -130,6 +143,7 @@ class ArchitectureTest {
             Map.entry(
                     "transaction",
                     List.of(
+                            "openapi",
                             "lra",
                             "cut",
                             "deadlock",

@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.config;
 
+import dev.concordat.coordinator.openapi.ClientDescription;
 import java.util.List;
 import java.util.function.Supplier;
+import org.springdoc.core.customizers.OpenApiCustomizer;
 import org.springdoc.core.properties.SwaggerUiConfigProperties;
 import org.springdoc.core.properties.SwaggerUiOAuthProperties;
 import org.springdoc.core.providers.ObjectMapperProvider;
@@ -9,11 +11,15 @@ import org.springdoc.webmvc.ui.SwaggerIndexPageTransformer;
 import org.springdoc.webmvc.ui.SwaggerIndexTransformer;
 import org.springdoc.webmvc.ui.SwaggerWelcomeCommon;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /** Creates springdoc's beans on the first request for the API description, because they load Swagger and Jackson 2. */
 @Configuration(proxyBeanMethods = false)
@@ -39,6 +45,15 @@ class LazySpringdocConfiguration {
                 }
             }
         };
+    }
+
+    @Bean
+    @Lazy
+    OpenApiCustomizer clientDescription(
+            @Qualifier("requestMappingHandlerMapping") RequestMappingHandlerMapping mapping) {
+        return new ClientDescription(mapping.getHandlerMethods().values().stream()
+                .map(HandlerMethod::getMethod)
+                .toList());
     }
 
     /** Wraps springdoc's transformer, which Spring MVC would otherwise create at startup. */

@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.rest;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.concordat.coordinator.CoordinatorApplication;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
@@ -21,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +45,11 @@ import org.springframework.web.context.support.ServletRequestHandledEvent;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A coordinator on a free port with its own log, which tests call over HTTP like any client. */
+/** A coordinator on a free port with its own log, which tests call over HTTP like any client. Its responses must match the API description. */
 final class RunningNode implements AutoCloseable {
 
     private static final JsonMapper MAPPER = new JsonMapper();
+    private static final ApiSchemas SCHEMAS = ApiSchemas.checkedIn();
 
     /** The starter is on the test class path for the simulation, but a coordinator is not a participant. */
     private static final String STARTER =
@@ -151,6 +155,10 @@ final class RunningNode implements AutoCloseable {
         return context.getBean(name, type);
     }
 
+    <T> Collection<T> beans(Class<T> type) {
+        return context.getBeansOfType(type).values();
+    }
+
     AdmissionLimiter admissionLimiter() {
         return context.getBean(AdmissionLimiter.class);
     }
@@ -217,6 +225,13 @@ final class RunningNode implements AutoCloseable {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             String type = response.headers().firstValue("Content-Type").orElse("");
             JsonNode json = type.contains("json") ? MAPPER.readTree(response.body()) : MAPPER.createObjectNode();
+            // The description covers the complete view, not the one that Prefer asks for.
+            if (type.contains("json") && request.headers().firstValue("Prefer").isEmpty()) {
+                assertThat(SCHEMAS.violations(
+                                request.method(), request.uri().getRawPath(), response.statusCode(), json))
+                        .as("the response to %s, compared with %s", request, ApiSchemas.FILE)
+                        .isEmpty();
+            }
             return new Response(response.statusCode(), json, response);
         } catch (IOException e) {
             throw new AssertionError(request + " got no answer", e);

@@ -1,5 +1,6 @@
-package dev.concordat.coordinator.web.problem;
+package dev.concordat.coordinator.openapi;
 
+import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.ProblemType;
 import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.Operation;
@@ -18,31 +19,26 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.springdoc.core.customizers.OpenApiCustomizer;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
-/** Adds the error responses that all operations share to the OpenAPI description. */
-@Configuration(proxyBeanMethods = false)
-class OpenApiConfiguration {
+/** Adds the title, and the error response that all operations share. */
+final class CommonParts {
 
     private static final String PROBLEM = "Problem";
 
-    @Bean
-    OpenApiCustomizer apiDescription() {
-        return api -> {
-            api.setInfo(new Info()
-                    .title("Concordat coordinator")
-                    .version("1")
-                    .description("Two-phase commit coordinator for distributed transactions. Any node serves every"
-                            + " request. Unknown fields, wrong types and nulls in requests are rejected; commit and"
-                            + " abort are idempotent and always return the same result."));
-            api.setServers(List.of(new Server().url("http://127.0.0.1:8700").description("a single local node")));
-            api.getComponents().addSchemas(PROBLEM, problem());
-            api.getPaths().values().forEach(path -> path.readOperations()
-                    .forEach(OpenApiConfiguration::addProblemResponse));
-            sort(api);
-        };
+    private CommonParts() {}
+
+    static void addTo(OpenAPI api) {
+        api.setInfo(new Info()
+                .title("Concordat coordinator")
+                .version("1")
+                .description("Two-phase commit coordinator for distributed transactions. Any node serves every"
+                        + " request. Unknown fields and wrong types in requests are rejected; commit and"
+                        + " abort are idempotent and always return the same result. A newer coordinator may add"
+                        + " fields and enum values to its responses."));
+        api.setServers(List.of(new Server().url("http://127.0.0.1:8700").description("a single local node")));
+        api.getComponents().addSchemas(PROBLEM, problem());
+        api.getPaths().values().forEach(path -> path.readOperations().forEach(CommonParts::addProblemResponse));
+        sort(api);
     }
 
     private static void addProblemResponse(Operation operation) {
@@ -73,7 +69,9 @@ class OpenApiConfiguration {
         schema.addProperty("status", new IntegerSchema());
         schema.addProperty("detail", new StringSchema().description("what happened and what to do next"));
         schema.addProperty("transaction", new StringSchema().description("present if the error concerns one"));
-        schema.addProperty("reason", new StringSchema().description("with transaction-aborted: the abort reason"));
+        schema.addProperty(
+                "reason",
+                new Schema<>().$ref("#/components/schemas/AbortReason").description("with transaction-aborted"));
         schema.addProperty(
                 "history",
                 new StringSchema()

@@ -1,0 +1,119 @@
+package dev.concordat.coordinator.openapi;
+
+import dev.concordat.coordinator.security.AllowedTo;
+import dev.concordat.coordinator.security.Role;
+import io.swagger.v3.oas.models.Components;
+import io.swagger.v3.oas.models.OpenAPI;
+import io.swagger.v3.oas.models.Operation;
+import io.swagger.v3.oas.models.media.IntegerSchema;
+import io.swagger.v3.oas.models.media.Schema;
+import io.swagger.v3.oas.models.media.StringSchema;
+import io.swagger.v3.oas.models.parameters.Parameter;
+import io.swagger.v3.oas.models.security.SecurityRequirement;
+import io.swagger.v3.oas.models.security.SecurityScheme;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springdoc.core.customizers.OpenApiCustomizer;
+
+/** Completes the description from the handlers' roles, and from the nullness and keywords of their records. */
+public final class ClientDescription implements OpenApiCustomizer {
+
+    private static final String TOKEN = "token";
+
+    /** Their handlers declare them as optional, to reject a missing one with a better message than Spring's. */
+    private static final Set<String> REQUIRED_PARAMETERS = Set.of(
+            "acquireLockByQuery.name",
+            "getLockByQuery.name",
+            "releaseLockByQuery.name",
+            "releaseLockByQuery.token",
+            "releaseLock.token");
+
+    private final Map<String, Method> handlers = new HashMap<>();
+
+    /** Takes the methods of all controllers, and uses those that declare an operation. */
+    public ClientDescription(Collection<Method> methods) {
+        for (Method method : methods) {
+            var operation = method.getAnnotation(io.swagger.v3.oas.annotations.Operation.class);
+            if (operation != null) {
+                handlers.put(operation.operationId(), method);
+            }
+        }
+    }
+
+    @Override
+    public void customise(OpenAPI api) {
+        CommonParts.addTo(api);
+        describeSchemas(api.getComponents());
+        api.getComponents().addSecuritySchemes(TOKEN, tokenScheme());
+        api.setSecurity(List.of(new SecurityRequirement().addList(TOKEN), new SecurityRequirement()));
+        api.getPaths().values().forEach(path -> path.readOperations().forEach(this::describe));
+    }
+
+    private static SecurityScheme tokenScheme() {
+        return new SecurityScheme()
+                .type(SecurityScheme.Type.HTTP)
+                .scheme("bearer")
+                .description("A token or JWT with one of the roles that the operation names. It is not needed with a"
+                        + " client certificate, or at a node without tokens.");
+    }
+
+    private void describeSchemas(Components components) {
+        WireEnum.ALL.forEach(each -> components.addSchemas(each.name(), new StringSchema()._enum(each.values())));
+        Map<String, Schema<?>> schemas = new TreeMap<>();
+        components.getSchemas().forEach(schemas::put);
+        WireRecords records = new WireRecords(handlers.values());
+        schemas.forEach((name, schema) -> records.fieldsOf(name).forEach(field -> describe(schema, field)));
+        Examples examples = new Examples(schemas);
+        schemas.forEach((name, schema) -> addExample(schema, examples.of(name)));
+        components.setSchemas(new TreeMap<>(schemas));
+    }
+
+    private static void describe(Schema<?> schema, WireRecords.Field field) {
+        WireEnum.ofField(field.key()).ifPresent(keywords -> schema.addProperty(field.name(), reference(keywords)));
+        if (field.isRequired()) {
+            schema.addRequiredItem(field.name());
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Swagger only serializes the value
+    private static void addExample(Schema<?> schema, Object example) {
+        ((Schema<Object>) schema).setExamples(List.of(example));
+    }
+
+    private void describe(Operation operation) {
+        Method handler = Objects.requireNonNull(handlers.get(operation.getOperationId()), operation.getOperationId());
+        AllowedTo allowed = handler.getAnnotation(AllowedTo.class);
+        String roles = Stream.concat(
+                        allowed == null ? Stream.empty() : Stream.of(allowed.value()), Stream.of(Role.OPERATOR))
+                .distinct()
+                .map(Role::wireName)
+                .collect(Collectors.joining(", ", "Roles: ", "."));
+        operation.setDescription(operation.getDescription() == null ? roles : operation.getDescription() + " " + roles);
+        if (operation.getParameters() != null) {
+            operation.getParameters().forEach(parameter -> describe(operation, parameter));
+        }
+    }
+
+    private static void describe(Operation operation, Parameter parameter) {
+        String key = operation.getOperationId() + "." + parameter.getName();
+        WireEnum.ofField(key).ifPresent(keywords -> parameter.setSchema(reference(keywords)));
+        if (parameter.getName().equals("limit")) {
+            parameter.setSchema(new IntegerSchema());
+        }
+        if (REQUIRED_PARAMETERS.contains(key)) {
+            parameter.setRequired(true);
+        }
+    }
+
+    private static Schema<?> reference(WireEnum keywords) {
+        return new Schema<>().$ref(Components.COMPONENTS_SCHEMAS_REF + keywords.name());
+    }
+}
