@@ -830,7 +830,7 @@
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,CommitBatchCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT,HeldBranchFaultsIT</it.test>
+        <it.test>CrashMatrixIT,CommitBatchCrashIT,SnapshotCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT,HeldBranchFaultsIT</it.test>
         <it.excluded></it.excluded>
         <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>

@@ -122,6 +122,11 @@ public final class CoordinatorClient {
         send(node, "POST", "/v1/cluster/snapshots", "");
     }
 
+    /** Requests a leadership transfer. The response is ignored, so the caller must check the effect. */
+    public void transferLeadership(String node, String successor) {
+        send(node, "POST", "/v1/cluster/leader", "{\"node\":\"%s\"}".formatted(successor));
+    }
+
     /** Returns the leader as reported by the node, or null. */
     public @Nullable String leaderReportedBy(String node) {
         JsonNode leader =

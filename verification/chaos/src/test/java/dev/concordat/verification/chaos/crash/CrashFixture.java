@@ -100,6 +100,7 @@ final class CrashFixture implements AutoCloseable {
                 Stream.of(
                                 Arrays.stream(CrashPoint.values()).map(CrashPoint::rule),
                                 Arrays.stream(BatchPoint.values()).map(BatchPoint::rule),
+                                Arrays.stream(SnapshotPoint.values()).map(SnapshotPoint::rule),
                                 Stream.of(CoordinatorScenarios.RULE),
                                 setup.rules().stream())
                         .flatMap(rules -> rules)

@@ -29,6 +29,9 @@
  * conversations share a request: at the leader after a shared prepare order and after the decisions, and at a service
  * before and after it executes that order. {@code -Plong} runs one of these cases.
  *
+ * <p>{@code SnapshotCrashIT}, only in {@code -Pcrash}, kills a follower and cuts its power at each step of installing a
+ * snapshot.
+ *
  * <p>{@code HistoryIT} and the chaos runs record concurrent client histories. {@code Linearization} (the Wing and Gong
  * search) checks each transaction against a write-once register. That model excludes forgotten transactions and
  * transactions without prepared branches.
