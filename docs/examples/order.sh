@@ -30,5 +30,5 @@ context=$(jq -er .context <<<"$begun")
 call "$bank_a/accounts/7/entries" "{\"amount\":\"-$amount\"}"
 call "$bank_b/accounts/12/entries" "{\"amount\":\"$amount\"}"
 
-# 200 is committed and 409 aborted. After any other response the outcome is unknown: repeat this request, not the calls.
+# 200 is committed, and 409 transaction-aborted is not. After a 5xx or no response, repeat this request, not the calls.
 coordinate "/$id/commit" '{"calls":2}'

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 final class AbortProblems {
 
     /** A call without the context has committed on its own, so this must not claim that nothing took effect. */
-    static final String CALLS_ROLLED_BACK =
-            "The calls that carried the context are rolled back; do their work again in a new transaction.";
+    static final String CALLS_ROLLED_BACK = "The calls that carried the context are rolled back.";
+
+    private static final String REPEAT = " Repeat them in a new transaction.";
 
     private static final String REFUSED = AbortReason.VOTE_REFUSED.wireName() + ": ";
 
@@ -32,18 +33,16 @@ final class AbortProblems {
     /** Returns the problem for a plain REST caller, which knows neither branches nor receipts. */
     static ProblemException forCalls(GlobalTransaction aborted, AbortReason reason) {
         String detail = detailOf(aborted, reason);
-        String cause;
-        if (detail.startsWith(REFUSED + ReceiptsHeader.MISMATCH_PREFIX)) {
+        String cause = detail.startsWith(REFUSED) ? detail.substring(REFUSED.length()) : cause(aborted, reason);
+        String remedy = REPEAT;
+        if (cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX)) {
             cause = ReceiptsHeader.MISMATCH_PREFIX + "a service holds writes of a call that failed, was repeated or was"
                     + " lost, and cannot separate them from those of the other calls";
-        } else if (detail.startsWith(REFUSED + CallCount.MISMATCH_PREFIX)) {
-            cause = detail.substring(REFUSED.length());
-        } else {
-            cause = detail.startsWith(REFUSED)
-                    ? "A service refused: " + detail.substring(REFUSED.length())
-                    : cause(aborted, reason);
+        } else if (detail.startsWith(REFUSED) && !cause.startsWith(CallCount.MISMATCH_PREFIX)) {
+            cause = "A service refused: " + cause;
+            remedy = " A new transaction can succeed only if that cause has passed.";
         }
-        return problem(aborted, reason, cause + ". " + CALLS_ROLLED_BACK);
+        return problem(aborted, reason, cause + ". " + CALLS_ROLLED_BACK + remedy);
     }
 
     static ProblemException problem(GlobalTransaction aborted, AbortReason reason, String detail) {

@@ -46,7 +46,9 @@ final class Rejections {
         return switch (rejection) {
             case Rejection.TransactionUnknown unknown ->
                 Problem.TRANSACTION_UNKNOWN
-                        .because("No transaction with this id is known: begin one, or commit with its branches.")
+                        .because(
+                                "No transaction with this id is known in this cluster: check the id, and use the cluster where"
+                                        + " it was begun. One that was never begun is committed with its branches.")
                         .withTransaction(unknown.transaction());
             case Rejection.NotOwner refusal ->
                 Problem.FORBIDDEN

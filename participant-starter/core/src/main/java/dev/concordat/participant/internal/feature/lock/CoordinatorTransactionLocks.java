@@ -41,11 +41,11 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
     public void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait) {
         acquire(scope, names, maxWait, () -> {
             if (scope.key(ANY_BRANCH).cluster() != null) {
-                throw MissedWork.refusal(
-                        new IllegalTransactionStateException(
-                                "The lock " + names + " belongs to the default cluster, but transaction "
-                                        + scope.transaction()
-                                        + " belongs to another. Set locks or lockWait where the transaction begins, which makes it run in the default cluster"));
+                throw MissedWork.refusal(new IllegalTransactionStateException(
+                        "The lock " + names + " belongs to the default cluster, but transaction "
+                                + scope.transaction()
+                                + " belongs to another. Set locks or lockWait where the transaction begins, which makes it run in the default cluster."
+                                + " A plain REST caller begins at a coordinator of that cluster"));
             }
             return scope.transaction();
         });
