@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,12 +32,17 @@ class TicketApiTest {
 
     private static RunningNode node;
 
-    private final TicketContext context = TicketContext.parse(
-            node.post("/v1/transactions", "{\"name\":\"pay\"}").text("context"));
+    private TicketContext context;
 
     @BeforeAll
     static void start() {
         node = RunningNode.start(directory, "--concordat.security.rate-limit=" + RATE_LIMIT);
+    }
+
+    @BeforeEach
+    void begin() {
+        context = TicketContext.parse(
+                node.post("/v1/transactions", "{\"name\":\"pay\"}").text("context"));
     }
 
     @AfterAll
