@@ -7,6 +7,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,10 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends purchases to the initiator, and records each response for the audit. Thread-safe. */
+/** Makes purchases, and records each response for the audit. Thread-safe. */
 final class Customers implements AutoCloseable {
 
     private static final int CONCURRENT = 8;
@@ -33,36 +36,86 @@ final class Customers implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<Long, CompletableFuture<String>> responses = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
+    private final Map<Caller, AtomicLong> commits = new ConcurrentHashMap<>();
+    private final ExecutorService plainThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final Shop shop;
+    private final PlainPurchasing plain;
+    private volatile CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+
+    /** The process that begins and commits a purchase. */
+    enum Caller {
+        /** The order service, with its starter. */
+        INITIATOR,
+        /** The customer, with plain REST requests. */
+        PLAIN
+    }
 
     Customers(Shop shop) {
         this.shop = shop;
+        this.plain = new PlainPurchasing(shop);
     }
 
-    /** Sends a purchase, and returns its id without waiting. */
-    long begin(List<String> firstCalls) {
+    /** Sends purchases until one pauses at the point, and returns its id. Earlier ones have failed before it. */
+    long beginAndPause(Caller caller, List<String> firstCalls, ShopService service, PausingProxy.Point point) {
+        return beginUntil(
+                service.proxy().pauseAt(point),
+                service.role() + " pauses at " + point,
+                () -> begin(caller, firstCalls, () -> {}));
+    }
+
+    /** Like {@link #beginAndPause}, for a plain caller that waits between the two parts until {@link #resume}. */
+    long beginAndPausePlainCaller(List<String> firstCalls) {
+        CompletableFuture<Boolean> paused = new CompletableFuture<>();
+        CompletableFuture<Boolean> gate = resumed;
+        return beginUntil(
+                paused,
+                "a plain caller pauses",
+                () -> begin(Caller.PLAIN, firstCalls, () -> {
+                    paused.complete(true);
+                    gate.join();
+                }));
+    }
+
+    /** Resumes every paused caller and connection. */
+    void resume() {
+        shop.resume();
+        resumed.complete(true);
+        resumed = new CompletableFuture<>();
+    }
+
+    /** Sends a purchase, and returns its id without waiting. Only a plain caller runs {@code betweenParts}. */
+    private long begin(Caller caller, List<String> firstCalls, Runnable betweenParts) {
         Purchase purchase = new Purchase(ids.incrementAndGet(), firstCalls, shop.calleeUrls());
+        CompletableFuture<String> response =
+                switch (caller) {
+                    case INITIATOR -> sendToInitiator(purchase);
+                    case PLAIN -> CompletableFuture.supplyAsync(() -> plain.buy(purchase, betweenParts), plainThreads);
+                };
+        responses.put(purchase.id(), response.whenComplete((text, failure) -> {
+            if (ShopController.COMMITTED.equals(text)) {
+                commits(caller).incrementAndGet();
+            }
+        }));
+        return purchase.id();
+    }
+
+    private CompletableFuture<String> sendToInitiator(Purchase purchase) {
         HttpRequest request = HttpRequest.newBuilder(
                         shop.service(Role.ORDER).holder().url().resolve("/purchases"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(purchase)))
                 .build();
-        responses.put(
-                purchase.id(),
-                http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                        .thenApply(HttpResponse::body)
-                        .exceptionally(failure -> ShopController.UNKNOWN + failure));
-        return purchase.id();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .thenApply(HttpResponse::body)
+                .exceptionally(failure -> ShopController.UNKNOWN + failure);
     }
 
-    /** Sends purchases until one pauses at the point, and returns its id. Earlier ones have failed before it. */
-    long beginAndPause(List<String> firstCalls, ShopService service, PausingProxy.Point point) {
-        CompletableFuture<Boolean> paused = service.proxy().pauseAt(point);
-        AtomicLong id = new AtomicLong(begin(firstCalls));
-        await(service.role() + " pauses at " + point).atMost(Shop.LIMIT).until(() -> {
+    private long beginUntil(CompletableFuture<Boolean> paused, String description, LongSupplier begin) {
+        AtomicLong id = new AtomicLong(begin.getAsLong());
+        await(description).atMost(Shop.LIMIT).until(() -> {
             CompletableFuture<String> response = future(id.get());
             if (response.isDone() && !response.join().equals(ShopController.COMMITTED) && !paused.isDone()) {
-                id.set(begin(firstCalls));
+                id.set(begin.getAsLong());
                 return false;
             }
             return paused.isDone();
@@ -80,20 +133,33 @@ final class Customers implements AutoCloseable {
         return new TreeSet<>(responses.keySet());
     }
 
-    String buy() {
-        return response(begin(shop.calleeUrls()));
+    String buy(Caller caller) {
+        return response(begin(caller, shop.calleeUrls(), () -> {}));
     }
 
+    /** Returns the id of the purchase that has committed. */
+    long buyUntilCommitted(Caller caller, List<String> firstCalls) {
+        AtomicLong id = new AtomicLong();
+        await().atMost(Shop.LIMIT).untilAsserted(() -> {
+            id.set(begin(caller, firstCalls, () -> {}));
+            assertThat(response(id.get())).as("%s", caller).isEqualTo(ShopController.COMMITTED);
+        });
+        return id.get();
+    }
+
+    /** Buys until each kind of caller has committed. */
     void buyUntilCommitted() {
-        await().atMost(Shop.LIMIT).untilAsserted(() -> assertThat(buy()).isEqualTo(ShopController.COMMITTED));
+        Stream.of(Caller.values()).forEach(caller -> buyUntilCommitted(caller, shop.calleeUrls()));
     }
 
-    /** Runs the action while concurrent customers keep buying. */
+    /** Runs the action while concurrent customers keep buying, half of them as plain callers. */
     void underLoad(Runnable action) {
         AtomicBoolean running = new AtomicBoolean(true);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
-                IntStream.range(0, CONCURRENT).forEach(customer -> threads.execute(() -> buyWhile(running)));
+                IntStream.range(0, CONCURRENT)
+                        .forEach(customer -> threads.execute(
+                                () -> buyWhile(customer % 2 == 0 ? Caller.INITIATOR : Caller.PLAIN, running)));
                 action.run();
             } finally {
                 running.set(false);
@@ -101,32 +167,36 @@ final class Customers implements AutoCloseable {
         }
     }
 
-    /** Waits until that many further purchases are acknowledged. It requires progress, but no rate. */
+    /** Waits until each kind of caller has that many further commits. It requires progress, but no rate. */
     void awaitCommits(int count) {
-        long target = commits() + count;
-        for (long seen = commits(); seen < target; seen = commits()) {
-            long before = seen;
-            await("a further commit").atMost(Shop.LIMIT).until(() -> commits() > before);
-        }
+        Map<Caller, Long> targets = new EnumMap<>(Caller.class);
+        Stream.of(Caller.values())
+                .forEach(caller -> targets.put(caller, commits(caller).get() + count));
+        targets.forEach((caller, target) -> {
+            AtomicLong total = commits(caller);
+            for (long seen = total.get(); seen < target; seen = total.get()) {
+                long before = seen;
+                await("a further commit of " + caller).atMost(Shop.LIMIT).until(() -> total.get() > before);
+            }
+        });
     }
 
     @Override
     public void close() {
         http.shutdownNow();
+        plainThreads.shutdownNow();
     }
 
-    private void buyWhile(AtomicBoolean running) {
+    private void buyWhile(Caller caller, AtomicBoolean running) {
         while (running.get()) {
-            if (!buy().equals(ShopController.COMMITTED)) {
+            if (!buy(caller).equals(ShopController.COMMITTED)) {
                 LockSupport.parkNanos(BACK_OFF.toNanos());
             }
         }
     }
 
-    private long commits() {
-        return responses.values().stream()
-                .filter(response -> response.getNow("").equals(ShopController.COMMITTED))
-                .count();
+    private AtomicLong commits(Caller caller) {
+        return commits.computeIfAbsent(caller, first -> new AtomicLong());
     }
 
     private CompletableFuture<String> future(long id) {

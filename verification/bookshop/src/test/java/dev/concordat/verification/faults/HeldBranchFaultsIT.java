@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.concordat.verification.faults.Customers.Caller;
 import dev.concordat.verification.faults.PausingProxy.Point;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.support.JavaProcess;
@@ -23,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Injects faults into one {@link Shop}, and audits it after each. {@code -Pcrash} runs all cases, and CI a selection. */
+/**
+ * Injects faults into one {@link Shop}, and audits it after each. Every case has both kinds of {@link Caller}. {@code -Pcrash} runs
+ * all cases, and CI a selection.
+ */
 @Tag("long")
 class HeldBranchFaultsIT {
 
@@ -50,7 +54,7 @@ class HeldBranchFaultsIT {
 
     @AfterEach
     void shopRecoversAndPassesTheAudit() {
-        shop.resume();
+        customers.resume();
         customers.buyUntilCommitted();
         audit.verify();
     }
@@ -66,7 +70,7 @@ class HeldBranchFaultsIT {
         ShopService victim = shop.service(role);
         customers.underLoad(() -> {
             for (int round = 0; round < ROUNDS; round++) {
-                customers.awaitCommits(25);
+                customers.awaitCommits(12);
                 if (round % 2 == 0) {
                     Future<Boolean> paused = victim.proxy().pauseAt(Point.COMMIT);
                     await().atMost(Shop.LIMIT)
@@ -86,12 +90,14 @@ class HeldBranchFaultsIT {
     void closedPooledConnectionsCauseNoPartialCommit(Role role) {
         ShopService victim = shop.service(role);
         for (int round = 0; round < ROUNDS / 2; round++) {
-            customers.buyUntilCommitted();
-            Fault.CLOSE_CONNECTIONS.during(victim, customers::buy);
-            customers.buyUntilCommitted();
-            long id = customers.beginAndPause(shop.calleeUrls(), victim, Point.BEGIN);
-            Fault.CLOSE_CONNECTIONS.during(victim, shop::resume);
-            customers.response(id);
+            for (Caller caller : Caller.values()) {
+                customers.buyUntilCommitted(caller, shop.calleeUrls());
+                Fault.CLOSE_CONNECTIONS.during(victim, () -> customers.buy(caller));
+                customers.buyUntilCommitted(caller, shop.calleeUrls());
+                long id = customers.beginAndPause(caller, shop.calleeUrls(), victim, Point.BEGIN);
+                Fault.CLOSE_CONNECTIONS.during(victim, shop::resume);
+                customers.response(id);
+            }
         }
     }
 
@@ -103,52 +109,74 @@ class HeldBranchFaultsIT {
                         Arguments.of(Role.PAYMENT, Fault.FREEZE_DATABASE));
     }
 
-    /** One fault hits three purchases. It lasts until the other services have given up their held branches. */
+    /** One fault hits three purchases of each caller. It lasts until the other services have given up their held branches. */
     @ParameterizedTest
     @MethodSource("faults")
     void purchasesStayAtomicBetweenCallsDuringTheVoteAndAfterIt(Role role, Fault fault) {
         ShopService victim = shop.service(role);
         // The initiator prepares its own branch before the voting round.
         ShopService voter = role == Role.ORDER ? shop.service(Role.STOCK) : victim;
-        long betweenCalls = customers.beginAndPause(shop.holderUrls(), shop.service(Role.ORDER), Point.SECOND_PART);
-        long decided = customers.beginAndPause(shop.holderUrls(), victim, Point.COMMIT);
-        customers.beginAndPause(shop.holderUrls(), voter, Point.PREPARED);
+        List<String> calls = shop.holderUrls();
+        long plainBetweenCalls = customers.beginAndPausePlainCaller(calls);
+        long betweenCalls =
+                customers.beginAndPause(Caller.INITIATOR, calls, shop.service(Role.ORDER), Point.SECOND_PART);
+        long decided = customers.beginAndPause(Caller.INITIATOR, calls, victim, Point.COMMIT);
+        // The same pause keeps this decision from the victim's database.
+        long plainDecided = customers.buyUntilCommitted(Caller.PLAIN, calls);
+        customers.beginAndPause(Caller.INITIATOR, calls, voter, Point.PREPARED);
+        customers.beginAndPause(Caller.PLAIN, calls, victim, Point.PREPARED);
 
         fault.during(victim, () -> {
-            shop.resume();
+            customers.resume();
             shop.services().stream().filter(other -> other.role() != role).forEach(Audit::awaitNoConversation);
         });
 
-        assertThat(audit.verify()).contains(decided).doesNotContain(betweenCalls);
+        assertThat(audit.verify()).contains(decided, plainDecided).doesNotContain(betweenCalls, plainBetweenCalls);
     }
 
     static Stream<Boolean> leaderKilled() {
         return FULL ? Stream.of(false, true) : Stream.of(true);
     }
 
-    /** A slow election can abort the purchase before the receipts are compared. The case is then repeated. */
+    /**
+     * A third purchase, of a plain caller, has no duplicate and commits with calls that two leaders have recorded. A slow election
+     * can abort any of them for another reason. The case is then repeated.
+     */
     @ParameterizedTest(name = "killed, not frozen: {0}")
     @MethodSource("leaderKilled")
     void newLeaderRejectsTheReceiptsOfADuplicatedCall(boolean killed) {
         List<String> calls = new ArrayList<>(shop.holderUrls());
         // Before the stock service holds a branch, so that its second instance does not forward the repeat.
         calls.add(1, shop.duplicatingUrl());
-        String response = "";
-        for (int attempt = 0; attempt < 5 && !response.contains("lost-call"); attempt++) {
+        List<String> responses = List.of();
+        String spanningResponse = "";
+        for (int attempt = 0; attempt < 5; attempt++) {
             JavaProcess leader = awaitLeader(shop.coordinators());
-            long id = customers.beginAndPause(calls, shop.service(Role.PAYMENT), Point.PREPARED);
+            long spanning = customers.beginAndPausePlainCaller(shop.holderUrls());
+            List<Long> duplicated = Stream.of(Caller.values())
+                    .map(caller -> customers.beginAndPause(caller, calls, shop.service(Role.PAYMENT), Point.PREPARED))
+                    .toList();
             BiConsumer<JavaProcess, Runnable> fault = killed ? Fault::whileKilled : Fault::whileFrozen;
             fault.accept(leader, () -> {
                 awaitLeader(shop.coordinators().stream()
                         .filter(node -> !node.equals(leader))
                         .toList());
-                shop.resume();
-                customers.response(id);
+                customers.resume();
+                duplicated.forEach(customers::response);
+                customers.response(spanning);
             });
-            assertThat(audit.verify()).doesNotContain(id);
-            response = customers.response(id);
+            assertThat(audit.verify()).doesNotContainAnyElementsOf(duplicated);
+            responses = duplicated.stream().map(customers::response).toList();
+            spanningResponse = customers.response(spanning);
+            if (spanningResponse.equals(ShopController.COMMITTED)
+                    && responses.stream().allMatch(response -> response.contains("lost-call"))) {
+                break;
+            }
         }
-        assertThat(response).startsWith(ShopController.ABORTED).contains("lost-call");
+        assertThat(responses)
+                .allSatisfy(response ->
+                        assertThat(response).startsWith(ShopController.ABORTED).contains("lost-call"));
+        assertThat(spanningResponse).isEqualTo(ShopController.COMMITTED);
     }
 
     private static JavaProcess awaitLeader(List<JavaProcess> candidates) {

@@ -55,10 +55,11 @@ final class PausingProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** Pauses connections at the point until {@link #resume}. The future completes when the first has paused. */
+    /** Pauses connections at the point until {@link #resume}. The future completes when the next one has paused. */
     CompletableFuture<Boolean> pauseAt(Point point) {
         Pause pause = new Pause(point, new CompletableFuture<>(), new CompletableFuture<>());
-        pauses.add(pause);
+        // The newest comes first, because an earlier one at the same point blocks.
+        pauses.addFirst(pause);
         return pause.reached();
     }
 

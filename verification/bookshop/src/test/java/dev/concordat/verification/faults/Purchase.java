@@ -3,7 +3,7 @@ package dev.concordat.verification.faults;
 import java.util.List;
 
 /**
- * A global transaction in two parts. In each, the initiator writes an entry and then calls the other services.
+ * A global transaction in two parts. In each, the order service writes an entry, and then the other services are called.
  *
  * @param id the number that all its entries carry
  * @param firstCalls the URLs that the first part calls

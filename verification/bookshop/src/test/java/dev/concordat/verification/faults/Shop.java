@@ -203,6 +203,7 @@ final class Shop implements AutoCloseable {
         settings.put("concordat.single-transaction", "true");
         settings.put("concordat.strict", "true");
         settings.put("concordat.propagation.secrets", "a-secret-that-only-this-test-uses");
+        settings.put("concordat.propagation.accept-tickets", "true");
         return settings;
     }
 

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A transaction of a caller that uses nothing but HTTP. */
-public record PlainCaller(URI coordinator, String transaction, String context) {
+/** A transaction of a caller that uses nothing but HTTP. The timeout is that of each request. */
+public record PlainCaller(URI coordinator, String transaction, String context, Duration timeout) {
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -32,12 +32,22 @@ public record PlainCaller(URI coordinator, String transaction, String context) {
     }
 
     public static PlainCaller begin(URI coordinator) {
-        Response begun = send(post(coordinator + "/v1/transactions", "{}")).join();
-        return new PlainCaller(coordinator, begun.text("transaction"), begun.text("context"));
+        return begin(coordinator, "{}", Duration.ofMinutes(1));
+    }
+
+    public static PlainCaller begin(URI coordinator, String json, Duration timeout) {
+        Response begun = send(request("POST", coordinator + "/v1/transactions", json, timeout))
+                .join();
+        return new PlainCaller(coordinator, begun.text("transaction"), begun.text("context"), timeout);
+    }
+
+    /** Returns a copy that sends its decision to another node. */
+    public PlainCaller at(URI node) {
+        return new PlainCaller(node, transaction, context, timeout);
     }
 
     public PlainCaller withContext(String other) {
-        return new PlainCaller(coordinator, transaction, other);
+        return new PlainCaller(coordinator, transaction, other, timeout);
     }
 
     public Response call(String url) {
@@ -45,7 +55,15 @@ public record PlainCaller(URI coordinator, String transaction, String context) {
     }
 
     public CompletableFuture<Response> callAsync(String url, String json) {
-        HttpRequest.Builder request = post(url, json).header("Concordat-Transaction", context);
+        return callAsync("POST", url, json);
+    }
+
+    public Response put(String url) {
+        return callAsync("PUT", url, "").join();
+    }
+
+    private CompletableFuture<Response> callAsync(String method, String url, String json) {
+        HttpRequest.Builder request = request(method, url, json, timeout).header("Concordat-Transaction", context);
         SecurityConfiguration.CREDENTIALS.forEach(request::header);
         return send(request);
     }
@@ -55,14 +73,14 @@ public record PlainCaller(URI coordinator, String transaction, String context) {
     }
 
     public Response decide(String decision, String json) {
-        return send(post(coordinator + "/v1/transactions/" + transaction + "/" + decision, json))
+        return send(request("POST", coordinator + "/v1/transactions/" + transaction + "/" + decision, json, timeout))
                 .join();
     }
 
-    private static HttpRequest.Builder post(String url, String json) {
+    private static HttpRequest.Builder request(String method, String url, String json, Duration timeout) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
-                .timeout(Duration.ofMinutes(1))
-                .POST(HttpRequest.BodyPublishers.ofString(json));
+                .timeout(timeout)
+                .method(method, HttpRequest.BodyPublishers.ofString(json));
         return json.isEmpty() ? request : request.header("Content-Type", "application/json");
     }
 
