@@ -2,14 +2,14 @@ package dev.concordat.protocol.internal;
 
 import java.util.HexFormat;
 
-/** The names of XA transactions in MySQL and MariaDB. The format is durable: it must never change. */
+/** The parts of an {@link XaName}. The format is durable: it must never change. */
 public final class XaNames {
 
     /** How every branch qualifier begins. */
     public static final String PREFIX = "concordat:";
 
     /**
-     * The format id of every branch: "Conc" in ASCII. MySQL's crash recovery loses prepared transactions whose format ids differ.
+     * The format id of every unpadded branch: "Conc" in ASCII. MySQL's crash recovery loses such branches if their ids differ.
      * Starters up to 0.6 read the id as a timeout in milliseconds, here 13 days, so they never report such a branch as expired.
      */
     public static final int FORMAT_ID = 0x436F6E63;

@@ -36,7 +36,7 @@ public final class XaTimeouts {
      *
      * @param code 0 if the fence row was not found
      */
-    public static Duration decode(long formatId, int code) {
+    static Duration decode(long formatId, int code) {
         return Duration.ofMillis(
                 formatId != XaNames.FORMAT_ID || code == 0
                         ? formatId

@@ -6,9 +6,9 @@ import dev.concordat.coordinator.cli.audit.rules.MySqlServerReading;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaNames;
 import dev.concordat.protocol.internal.XaTimeouts;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -30,9 +30,6 @@ final class MySqlReader implements ProductReader {
             select concat(@@hostname, ':', @@port, @@datadir), @@innodb_flush_log_at_trx_commit in (1, 3),
                    @@log_bin = 0 or @@sync_binlog = 1
             """;
-
-    /** An entry of {@code XA RECOVER}, which lists the transactions of all schemas. */
-    private record Xid(String gtrid, String bqual, long format) {}
 
     @Override
     public Connection connect(DatabaseUrl url, @Nullable String user, Secrets secrets) throws SQLException {
@@ -85,7 +82,7 @@ final class MySqlReader implements ProductReader {
         List<PreparedBranch> prepared = new ArrayList<>();
         if (hasFence(connection)) {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-            for (Xid xid : recover(connection)) {
+            for (XaName xid : recover(connection)) {
                 branch(connection, database, xid).ifPresent(prepared::add);
             }
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -94,35 +91,35 @@ final class MySqlReader implements ProductReader {
         return new PreparedList(prepared.stream().limit(limit).toList(), List.of(), prepared.size() > limit);
     }
 
-    private static List<Xid> recover(Connection connection) throws SQLException {
-        List<Xid> found = Queries.list(connection, "xa recover", row -> {
-            String data = new String(row.getBytes("data"), StandardCharsets.ISO_8859_1);
-            int length = row.getInt("gtrid_length");
-            return new Xid(data.substring(0, length), data.substring(length), row.getLong("formatID"));
-        });
+    /** {@code XA RECOVER} lists the transactions of all schemas. */
+    private static List<XaName> recover(Connection connection) throws SQLException {
+        List<XaName> found = Queries.list(
+                connection,
+                "xa recover",
+                row -> XaName.read(row.getBytes("data"), row.getInt("gtrid_length"), row.getLong("formatID")));
         found.removeIf(
-                xid -> !xid.bqual().startsWith(XaNames.PREFIX) || !xid.gtrid().matches("\\w{26}:[\\w.-]{1,32}"));
+                xid -> !xid.qualifier().startsWith(XaNames.PREFIX) || !xid.key().matches("\\w{26}:[\\w.-]{1,32}"));
         return found;
     }
 
-    private Optional<PreparedBranch> branch(Connection connection, String database, Xid xid) throws SQLException {
-        String[] key = xid.gtrid().split(":", 2);
+    private Optional<PreparedBranch> branch(Connection connection, String database, XaName xid) throws SQLException {
+        String[] key = xid.key().split(":", 2);
         String sql = "select participant, coordinator, database(), " + ageMillis() + ", " + XaTimeouts.STORED_CODE
                 + " from concordat_fence where transaction_id = ? and branch = ?";
         Queries.RowMapper<Optional<PreparedBranch>> ifOwn = Queries.validating("concordat_fence", database, row -> {
             if (!XaNames.qualifier(row.getString(1), row.getString(3), row.getString(2))
-                    .equals(xid.bqual())) {
+                    .equals(xid.qualifier())) {
                 return Optional.empty();
             }
             return Optional.of(new PreparedBranch(
                     database,
                     row.getString(2),
                     BranchName.of(key[0], key[1], row.getString(1)),
-                    XaTimeouts.decode(xid.format(), row.getInt(5)),
+                    xid.timeout(row.getInt(5)),
                     Duration.ofMillis(row.getLong(4)),
                     List.of(),
                     null,
-                    "'" + xid.gtrid() + "','" + xid.bqual() + "'," + xid.format(),
+                    xid.sql(),
                     null));
         });
         return Queries.list(connection, sql, ifOwn, key[0], key[1]).stream()

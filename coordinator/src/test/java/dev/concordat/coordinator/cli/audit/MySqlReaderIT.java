@@ -8,6 +8,7 @@ import dev.concordat.coordinator.cli.audit.rules.LostDecision;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaNames;
 import dev.concordat.protocol.internal.XaTimeouts;
 import dev.concordat.verification.support.Database;
@@ -76,9 +77,12 @@ class MySqlReaderIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"MARIADB, 30000, 30", "MYSQL, 1131376227, 45"})
-    void readsTheFenceAndOnlyItsOwnPreparedBranches(MySqlDriver driver, int formatId, int timeoutSeconds) {
-        String xid = "'%s:3','%s',%d".formatted(ID, XaNames.qualifier("bank", database.name(), "main"), formatId);
+    @CsvSource({"MARIADB, 30000, 30", "MYSQL, 1131376227, 45", "MYSQL, padded, 45"})
+    void readsTheFenceAndOnlyItsOwnPreparedBranches(MySqlDriver driver, String formatId, int timeoutSeconds) {
+        String qualifier = XaNames.qualifier("bank", database.name(), "main");
+        String xid = formatId.equals("padded")
+                ? XaName.padded(ID + ":3", qualifier).sql()
+                : "'%s:3','%s',%s".formatted(ID, qualifier, formatId);
         String prepare = (MySqlServer.shared().isMariaDb() ? "set statement pseudo_slave_mode = 1 for " : "")
                 + "xa prepare " + xid;
         run(

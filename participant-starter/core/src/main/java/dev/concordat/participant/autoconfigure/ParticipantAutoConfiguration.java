@@ -21,6 +21,7 @@ import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
+import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
@@ -45,7 +46,7 @@ import org.springframework.core.env.Environment;
         afterName = {NoDatabaseAutoConfiguration.BOOT_4_DATA_SOURCE, NoDatabaseAutoConfiguration.BOOT_3_DATA_SOURCE})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSourceCondition.class)
-@EnableConfigurationProperties(CallbackProperties.class)
+@EnableConfigurationProperties({CallbackProperties.class, XaNameProperties.class})
 @Import({ParticipantStartConfiguration.class, ResourceConfiguration.class, DynamicDataSourceConfiguration.class})
 class ParticipantAutoConfiguration {
 
@@ -74,13 +75,15 @@ class ParticipantAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    BranchSettings concordatBranchSettings(ConcordatProperties properties, Identity identity, WaitReporter waits) {
+    BranchSettings concordatBranchSettings(
+            ConcordatProperties properties, Identity identity, WaitReporter waits, XaNameProperties names) {
         return new BranchSettings(
                 identity.owner(),
                 properties.participant().lockTimeout(),
                 properties.participant().allowAutoCommitWrites(),
                 properties.participant().prepare(),
-                waits);
+                waits,
+                names.paddedXaNames());
     }
 
     @Bean
@@ -120,6 +123,7 @@ class ParticipantAutoConfiguration {
             DeferredCallbacks callbacks,
             SlotAllocator slots,
             ConcordatProperties properties,
+            XaNameProperties names,
             Environment environment,
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         DataSourceRegistry dataSources = new DataSourceRegistry(
@@ -144,7 +148,8 @@ class ParticipantAutoConfiguration {
                         properties.phaseTwo().poolSize(),
                         properties.phaseTwo().patience().dividedBy(2),
                         slots,
-                        properties.participant().maxSilence()));
+                        properties.participant().maxSilence(),
+                        names.paddedXaNames()));
         dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
         return dataSources;
     }

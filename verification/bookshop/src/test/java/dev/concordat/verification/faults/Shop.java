@@ -202,6 +202,7 @@ final class Shop implements AutoCloseable {
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.single-transaction", "true");
         settings.put("concordat.strict", "true");
+        settings.put("concordat.participant.padded-xa-names", "true");
         settings.put("concordat.propagation.secrets", "a-secret-that-only-this-test-uses");
         settings.put("concordat.propagation.accept-tickets", "true");
         return settings;

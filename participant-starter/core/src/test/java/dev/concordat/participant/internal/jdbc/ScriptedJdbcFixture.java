@@ -87,7 +87,12 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
         bank.fetchMetadata();
         this.enlistment = new BranchEnlistment(
                 () -> new BranchSettings(
-                        JdbcFixture.OWNER, lockTimeout, autoCommitWrites, PrepareMode.ON_RETURN, WaitReporter.NONE),
+                        JdbcFixture.OWNER,
+                        lockTimeout,
+                        autoCommitWrites,
+                        PrepareMode.ON_RETURN,
+                        WaitReporter.NONE,
+                        false),
                 () -> databases,
                 () -> callbacks,
                 () -> outside,

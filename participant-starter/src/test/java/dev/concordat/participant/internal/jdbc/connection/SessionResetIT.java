@@ -34,7 +34,12 @@ class SessionResetIT {
                 pooled,
                 new BranchEnlistment(
                         () -> new BranchSettings(
-                                JdbcFixture.OWNER, Duration.ZERO, false, PrepareMode.ON_RETURN, WaitReporter.NONE),
+                                JdbcFixture.OWNER,
+                                Duration.ZERO,
+                                false,
+                                PrepareMode.ON_RETURN,
+                                WaitReporter.NONE,
+                                false),
                         Databases::new,
                         JdbcDefaults::callbacks,
                         () -> outside,

@@ -83,7 +83,8 @@ class LostPrepareResponseIT {
                         phaseTwo, OWNER, new JdbcFenceJournal(phaseTwo, OWNER, Duration.ofMillis(200)), callbacks),
                 transaction -> null));
         BranchEnlistment enlistment = new BranchEnlistment(
-                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE),
+                () -> new BranchSettings(
+                        OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE, false),
                 () -> databases,
                 () -> callbacks,
                 TestDefaults::allowedWrites,

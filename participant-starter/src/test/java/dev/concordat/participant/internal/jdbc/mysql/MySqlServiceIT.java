@@ -127,6 +127,28 @@ class MySqlServiceIT {
         assertThat(output).contains("old_log (MyISAM)").doesNotContain("connects to a different database");
     }
 
+    /** One unpadded name in the binary log, such as that of the trial branch, would endanger the other users' names. */
+    @Test
+    void settingPadsEveryNameThatIsPrepared() {
+        plain(database).execute(NOTE);
+        JdbcTemplate admin = plain(server.admin());
+        admin.execute("set global log_output = 'TABLE', general_log = on");
+        try (MySqlService service =
+                new MySqlService(coordinator, Map.of("db", database), "concordat.participant.padded-xa-names=true")) {
+            service.send(Order.COMMIT, call(() -> service.execute("db", "insert into note values ('a')")));
+        } finally {
+            admin.execute("set global general_log = off, log_output = default");
+        }
+
+        assertThat(admin.queryForList(
+                        "select convert(argument using utf8mb4) from mysql.general_log"
+                                + " where argument like '%xa prepare %' and user_host like ?",
+                        String.class, "%[" + database.user() + "]%"))
+                .hasSize(2)
+                .allMatch(sql -> sql.matches("(?s).*xa prepare '~[^']{63}','~[^']{63}',2147483647.*"));
+        assertThat(texts(database, "note")).containsExactly("a");
+    }
+
     private static LocalContainerEntityManagerFactoryBean jpa(DataSource dataSource) {
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
         jpa.setDataSource(dataSource);

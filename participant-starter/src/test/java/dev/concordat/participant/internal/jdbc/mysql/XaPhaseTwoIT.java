@@ -99,6 +99,44 @@ class XaPhaseTwoIT {
     }
 
     @Test
+    void instancesWithAndWithoutPaddingFindAndFinishEachOthersBranches() {
+        try (XaFixture padded = XaFixture.padded(fixture.database)) {
+            List<BranchKey> branches =
+                    List.of(padded.prepare("a"), padded.prepare("b"), fixture.prepare("c"), fixture.prepare("d"));
+
+            for (XaFixture instance : List.of(fixture, padded)) {
+                assertThat(instance.inDoubt()).containsExactlyInAnyOrderElementsOf(branches);
+                assertThat(instance.resource.inDoubt()).allSatisfy(found -> assertThat(found.timeout())
+                        .isBetween(Duration.ofSeconds(30), Duration.ofMinutes(1)));
+                assertThat(instance.resource.branches().store().preparedByAnyParticipant())
+                        .hasSize(4);
+                assertThat(branches).allMatch(branch -> instance.send(Order.PREPARE, branch) == Vote.PREPARED);
+            }
+            assertThat(fixture.send(Order.COMMIT, branches.get(0))).isEqualTo(CommitResult.DONE);
+            assertThat(fixture.send(Order.ABORT, branches.get(1))).isEqualTo(AbortResult.DONE);
+            assertThat(padded.send(Order.COMMIT, branches.get(2))).isEqualTo(CommitResult.DONE);
+            assertThat(padded.send(Order.ABORT, branches.get(3))).isEqualTo(AbortResult.DONE);
+        }
+
+        assertThat(fixture.notes()).containsExactly("a", "c");
+    }
+
+    /** The server does not take the two names for duplicates, so the fence row has to. */
+    @Test
+    void duplicatedCallIsNotPreparedAgainUnderTheOtherName() {
+        try (XaFixture padded = XaFixture.padded(fixture.database)) {
+            BranchKey prepared = padded.branch(key, () -> padded.write("first")).get(0);
+
+            assertThatThrownBy(() -> fixture.branch(key, () -> fixture.write("second")))
+                    .isInstanceOf(RuntimeException.class);
+
+            assertThat(fixture.inDoubt()).containsExactly(prepared);
+            assertThat(fixture.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.DONE);
+        }
+        assertThat(fixture.notes()).containsExactly("first");
+    }
+
+    @Test
     void branchOfAReleasedStarterKeepsItsTimeoutAndIsCommitted(CapturedOutput output) throws SQLException {
         boolean mariaDb = MySqlServer.shared().isMariaDb();
         XaStatements released = new XaStatements(
@@ -114,7 +152,9 @@ class XaPhaseTwoIT {
                     released.prepareCommand());
         }
 
-        new MySqlDialect().checks(fixture.phaseTwo).check(XaFixture.OWNER);
+        new MySqlDialect().checks(fixture.phaseTwo).check(XaFixture.OWNER, true);
+        assertThat(output).doesNotContain("another format id");
+        new MySqlDialect().checks(fixture.phaseTwo).check(XaFixture.OWNER, false);
 
         assertThat(output.getAll().contains("another format id")).isNotEqualTo(mariaDb);
         assertThat(fixture.resource.inDoubt()).singleElement().satisfies(found -> assertThat(found.timeout())
@@ -126,7 +166,7 @@ class XaPhaseTwoIT {
     @Test
     void branchThatWasRolledBackByHandIsAHazard(CapturedOutput output) {
         BranchKey prepared = fixture.prepare("a");
-        Gid gid = new Gid(XaFixture.OWNER, prepared, Xid.GID_TIMEOUT);
+        Gid gid = new Gid(XaFixture.OWNER, prepared, Xid.gidTimeout(false));
         fixture.plain.execute(
                 "xa rollback " + Xid.of(gid, fixture.database.name()).sql());
 

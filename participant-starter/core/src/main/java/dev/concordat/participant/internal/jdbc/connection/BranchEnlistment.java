@@ -325,7 +325,8 @@ public final class BranchEnlistment {
                         currentSettings.lockTimeout(),
                         scope.timeLeft(),
                         readOnly,
-                        currentSettings.waits()),
+                        currentSettings.waits(),
+                        currentSettings.paddedXaNames()),
                 new BranchTransaction.Location(
                         location.database().resource().branches(), location.tag(), location.isReplica()),
                 slot);

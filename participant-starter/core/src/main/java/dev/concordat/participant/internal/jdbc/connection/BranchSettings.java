@@ -13,10 +13,12 @@ import java.time.Duration;
  * @param allowAutoCommitWrites whether writes outside a local transaction are allowed, although they commit immediately
  * @param prepare when local transactions are prepared, unless the initiator requests a conversation
  * @param waits receives the lock waits of branches, for deadlock detection
+ * @param paddedXaNames whether branches in MySQL and MariaDB get padded names
  */
 public record BranchSettings(
         Gid.Owner owner,
         Duration lockTimeout,
         boolean allowAutoCommitWrites,
         PrepareMode prepare,
-        WaitReporter waits) {}
+        WaitReporter waits,
+        boolean paddedXaNames) {}

@@ -53,12 +53,14 @@ final class BranchTrial implements OpenBranch.VoteContext {
     private final BranchStore store;
     private final Gid.Owner owner;
     private final Gid gid;
+    private final boolean paddedXaNames;
     private volatile String step = "connect";
 
     /** {@code application} opens a connection as the application gets it, through its wrappers. */
-    BranchTrial(DatabaseEntry entry, ConnectionSupplier application) {
+    BranchTrial(DatabaseEntry entry, ConnectionSupplier application, boolean paddedXaNames) {
         this.entry = entry;
         this.application = application;
+        this.paddedXaNames = paddedXaNames;
         this.store = entry.database().resource().branches().store();
         this.owner = entry.database().resource().owner();
         BranchKey key = owner.key(owner.cluster(), new TransactionIds(Clock.systemUTC()).next(), new BranchId("trial"));
@@ -117,7 +119,8 @@ final class BranchTrial implements OpenBranch.VoteContext {
                             Duration.ZERO,
                             BRANCH_TIMEOUT,
                             false,
-                            WaitReporter.NONE));
+                            WaitReporter.NONE,
+                            paddedXaNames));
         }
         step = "finish a prepared branch";
         return finish();

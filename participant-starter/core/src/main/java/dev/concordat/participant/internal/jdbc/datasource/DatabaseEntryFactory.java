@@ -39,7 +39,10 @@ final class DatabaseEntryFactory {
                 connections,
                 database,
                 new DatabaseChecker(
-                        connections.dataSource(), database.resource().owner(), () -> !prepareOptional.getAsBoolean()));
+                        connections.dataSource(),
+                        database.resource().owner(),
+                        settings.paddedXaNames(),
+                        () -> !prepareOptional.getAsBoolean()));
     }
 
     void setPrepareOptional(BooleanSupplier condition) {

@@ -31,6 +31,7 @@ final class DatabaseEntryStartup {
     private final OptionalSources optional;
     private final BiConsumer<ParticipatingDatabase, Runnable> start;
     private final Consumer<ParticipatingDatabase> complete;
+    private final boolean paddedXaNames;
 
     private final Map<DatabaseEntry, ConnectionSupplier> untried = new HashMap<>();
     private final Map<String, String> failedTrials = new ConcurrentHashMap<>();
@@ -42,11 +43,13 @@ final class DatabaseEntryStartup {
             DatabaseEntries entries,
             OptionalSources optional,
             BiConsumer<ParticipatingDatabase, Runnable> start,
-            Consumer<ParticipatingDatabase> complete) {
+            Consumer<ParticipatingDatabase> complete,
+            boolean paddedXaNames) {
         this.entries = entries;
         this.optional = optional;
         this.start = start;
         this.complete = complete;
+        this.paddedXaNames = paddedXaNames;
     }
 
     /**
@@ -188,7 +191,7 @@ final class DatabaseEntryStartup {
         ConnectionSupplier application = untried.get(entry);
         DatabaseStatus status = entry.checker().lastStatus();
         if (application != null && (status == null || status.slots() != 0)) {
-            new BranchTrial(entry, application).run().ifPresent(finding -> {
+            new BranchTrial(entry, application, paddedXaNames).run().ifPresent(finding -> {
                 failedTrials.put(entry.source(), finding.problem() + ". " + finding.remedy());
                 throw new UnfitDatabaseException(List.of(finding));
             });

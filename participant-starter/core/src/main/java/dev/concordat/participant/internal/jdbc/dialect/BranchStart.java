@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param lockTimeout maximum lock wait, unless the session sets its own; zero means no limit
  * @param timeLeft time until the deadline
  * @param readOnly whether the application has declared the local transaction read-only
+ * @param paddedXaNames whether branches in MySQL and MariaDB get padded names
  */
 public record BranchStart(
         Gid.Owner owner,
@@ -21,4 +22,5 @@ public record BranchStart(
         Duration lockTimeout,
         Duration timeLeft,
         boolean readOnly,
-        WaitReporter waits) {}
+        WaitReporter waits,
+        boolean paddedXaNames) {}

@@ -23,21 +23,24 @@ public final class DatabaseChecker {
 
     private final DataSource dataSource;
     private final Gid.Owner owner;
+    private final boolean paddedXaNames;
     private final DialectPart<DatabaseChecks> checks;
     private final BooleanSupplier needsPreparedTransactions;
     private volatile @Nullable DatabaseStatus lastStatus;
 
     /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparedTransactions}. */
-    public DatabaseChecker(DataSource dataSource, Gid.Owner owner, BooleanSupplier needsPreparedTransactions) {
+    public DatabaseChecker(
+            DataSource dataSource, Gid.Owner owner, boolean paddedXaNames, BooleanSupplier needsPreparedTransactions) {
         this.needsPreparedTransactions = needsPreparedTransactions;
         this.dataSource = dataSource;
         this.owner = owner;
+        this.paddedXaNames = paddedXaNames;
         this.checks = new DialectPart<>(dataSource, Dialect::checks);
     }
 
     /** Queries the database and stores the result for {@link #lastStatus}. */
     public DatabaseStatus check() {
-        DatabaseStatus status = checks.get().check(owner);
+        DatabaseStatus status = checks.get().check(owner, paddedXaNames);
         if (status.slots() == 0 && !needsPreparedTransactions.getAsBoolean()) {
             status = checks.get().withoutPrepareFindings(status);
         }

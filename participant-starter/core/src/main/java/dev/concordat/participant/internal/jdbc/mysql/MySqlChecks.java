@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaNames;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -88,32 +89,35 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
-    public DatabaseStatus check(Gid.Owner owner) {
+    public DatabaseStatus check(Gid.Owner owner, boolean paddedXaNames) {
         if (!hasFence()) {
             return new DatabaseStatus(DatabaseStatus.UNLIMITED, List.of(), List.of(missingFence()), 0);
         }
         XaRecover.Listing listing = xaRecover.list(owner);
-        warnOfOtherFormat(listing);
+        if (!paddedXaNames) {
+            warnOfOtherFormat(listing);
+        }
         List<String> names = Stream.concat(
                         listing.owned().stream().map(branch -> branch.gid().format()),
-                        listing.others().stream().map(Xid::toString))
+                        listing.others().stream().map(XaName::toString))
                 .toList();
         long oldest =
                 listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
         return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, List.of(), oldest);
     }
 
+    /** Padded names sort consistently with unpadded ones, so they are no risk. */
     private void warnOfOtherFormat(XaRecover.Listing listing) {
         Stream.concat(
                         listing.owned().stream().map(branch -> Xid.of(branch.gid(), database.schema())),
                         listing.others().stream())
-                .filter(xid -> xid.format() != XaNames.FORMAT_ID)
+                .filter(xid -> xid.format() != XaNames.FORMAT_ID && !xid.isPadded())
                 .findFirst()
                 .filter(xid -> !database.isMariaDb() && warnedOfFormat.tryAcquire())
                 .ifPresent(xid -> LOG.warn(
                         "The MySQL server has XA transactions with another format id, so its crash recovery can lose prepared"
-                                + " branches. Upgrade every service on this server whose starter is 0.6 or older, and move other"
-                                + " XA users to another server, database={}, formatId={}",
+                                + " branches. Upgrade every service on this server, set concordat.participant.padded-xa-names=true"
+                                + " in each, and then run FLUSH BINARY LOGS, database={}, formatId={}",
                         database.schema(),
                         xid.format()));
     }

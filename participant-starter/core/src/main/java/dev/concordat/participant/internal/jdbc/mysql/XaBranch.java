@@ -76,7 +76,7 @@ final class XaBranch implements OpenBranch {
         this.resetsLockTimeout = database.isMariaDb() && lockTimeoutSeconds > 0;
         this.xa = new XaStatements(
                 database.isMariaDb(),
-                Xid.of(new Gid(start.owner(), key, Xid.GID_TIMEOUT), database.schema()),
+                Xid.of(new Gid(start.owner(), key, Xid.gidTimeout(start.paddedXaNames())), database.schema()),
                 resetsLockTimeout ? List.of(LockTimeouts.reset(lockTimeoutSeconds)) : List.of());
         this.readOnly = start.readOnly() || start.session().standby();
     }
@@ -261,7 +261,7 @@ final class XaBranch implements OpenBranch {
     /** The gid must map to the XA name, so the real timeout is in the fence row. */
     @Override
     public Duration timeout(Duration timeLeft) {
-        return Xid.GID_TIMEOUT;
+        return Xid.gidTimeout(start.paddedXaNames());
     }
 
     @Override

@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaTimeouts;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,16 +39,16 @@ final class XaRecover {
      *
      * @param owned oldest first
      */
-    record Listing(List<Branch> owned, List<Xid> others) {}
+    record Listing(List<Branch> owned, List<XaName> others) {}
 
-    private record Row(String gtrid, String participant, String cluster, Duration age, int timeoutCode) {}
+    private record Row(String key, String participant, String cluster, Duration age, int timeoutCode) {}
 
-    List<Xid> all() {
-        return database.jdbc().query("xa recover", (row, number) -> {
-            String data = new String(row.getBytes("data"), StandardCharsets.ISO_8859_1);
-            int split = row.getInt("gtrid_length");
-            return new Xid(data.substring(0, split), data.substring(split), row.getLong("formatID"));
-        });
+    List<XaName> all() {
+        return database.jdbc()
+                .query(
+                        "xa recover",
+                        (row, number) ->
+                                XaName.read(row.getBytes("data"), row.getInt("gtrid_length"), row.getLong("formatID")));
     }
 
     Optional<Gid> find(Gid.Owner owner, BranchKey key) {
@@ -71,29 +71,28 @@ final class XaRecover {
     private Stream<Gid> ofTransaction(Gid.Owner owner, BranchKey key) {
         String prefix = key.transaction() + ":";
         return all().stream()
-                .filter(xid -> xid.gtrid().startsWith(prefix))
-                .flatMap(xid -> xid.gid(owner, owner.clusterOf(key), database.schema()).stream());
+                .filter(xid -> xid.key().startsWith(prefix))
+                .flatMap(xid -> Xid.gid(xid, owner, owner.clusterOf(key), database.schema()).stream());
     }
 
     Listing list(Gid.Owner owner) {
         String prefix = Xid.prefix(owner, database.schema());
-        List<Xid> all = all();
+        List<XaName> all = all();
         String participant = owner.participant().value();
         Map<String, Row> rows = rows(all.stream()
-                        .filter(xid -> xid.bqual().startsWith(prefix))
+                        .filter(xid -> xid.qualifier().startsWith(prefix))
                         .toList())
                 .stream()
                 .filter(row -> row.participant().equals(participant))
-                .collect(Collectors.toMap(Row::gtrid, row -> row, (first, duplicate) -> first));
+                .collect(Collectors.toMap(Row::key, row -> row, (first, duplicate) -> first));
         List<Branch> owned = new ArrayList<>();
-        List<Xid> others = new ArrayList<>();
-        for (Xid xid : all) {
-            Row row = rows.getOrDefault(
-                    xid.gtrid(), new Row(xid.gtrid(), participant, owner.cluster(), Duration.ZERO, 0));
-            Optional<Gid> gid = xid.bqual().startsWith(prefix)
-                    ? xid.gid(owner, row.cluster(), database.schema())
+        List<XaName> others = new ArrayList<>();
+        for (XaName xid : all) {
+            Row row = rows.getOrDefault(xid.key(), new Row(xid.key(), participant, owner.cluster(), Duration.ZERO, 0));
+            Optional<Gid> gid = xid.qualifier().startsWith(prefix)
+                    ? Xid.gid(xid, owner, row.cluster(), database.schema())
                     : Optional.empty();
-            Duration timeout = XaTimeouts.decode(xid.format(), row.timeoutCode());
+            Duration timeout = xid.timeout(row.timeoutCode());
             gid.ifPresentOrElse(found -> owned.add(new Branch(found, row.age(), timeout)), () -> others.add(xid));
         }
         owned.sort(Comparator.comparing(Branch::age).reversed());
@@ -102,22 +101,22 @@ final class XaRecover {
 
     /** Returns the branches in this schema. Their names hash the schema with the participant, whom only the fence row names. */
     List<Gid> ofAnyParticipant() {
-        List<Xid> all = all();
+        List<XaName> all = all();
         return rows(all).stream()
                 .flatMap(row -> all.stream()
-                        .filter(xid -> xid.gtrid().equals(row.gtrid()))
-                        .flatMap(xid -> xid
-                                .gid(
-                                        new Gid.Owner(row.cluster(), new ParticipantName(row.participant())),
-                                        row.cluster(),
-                                        database.schema())
+                        .filter(xid -> xid.key().equals(row.key()))
+                        .flatMap(xid -> Xid.gid(
+                                xid,
+                                new Gid.Owner(row.cluster(), new ParticipantName(row.participant())),
+                                row.cluster(),
+                                database.schema())
                                 .stream()))
                 .toList();
     }
 
-    private List<Row> rows(List<Xid> xids) {
+    private List<Row> rows(List<XaName> xids) {
         String transactions = xids.stream()
-                .map(xid -> xid.gtrid().split(":", -1)[0])
+                .map(xid -> xid.key().split(":", -1)[0])
                 .filter(id -> id.matches("[0-9A-Za-z]+"))
                 .distinct()
                 .collect(Collectors.joining("', '"));

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.protocol.internal.XaName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
@@ -30,7 +31,7 @@ final class XaStatements {
     private final List<String> afterEnd;
 
     /** {@code afterEnd} is sent with the statement that ends the transaction, and must be empty on MySQL. */
-    XaStatements(boolean mariaDb, Xid xid, List<String> afterEnd) {
+    XaStatements(boolean mariaDb, XaName xid, List<String> afterEnd) {
         this.afterEnd = new ArrayList<>(afterEnd);
         this.mariaDb = mariaDb;
         this.xid = xid.sql();

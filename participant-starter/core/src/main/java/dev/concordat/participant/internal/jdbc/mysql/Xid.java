@@ -4,55 +4,55 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaNames;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The name of an XA transaction, unique within the server. A {@link Gid} does not fit its 64 + 64 bytes, so the owner is
- * hashed. The format is durable: it must never change.
- *
- * @param gtrid {@code transaction:branch}
- * @param bqual {@code concordat:}, a hash of participant and schema, a hash of the cluster id, a colon, and for
- *     operators the start of the participant's name
- * @param format {@link XaNames#FORMAT_ID}, or the timeout in milliseconds if a starter up to 0.6 has prepared the branch. The
- *     branch's {@link Gid} has it in place of the timeout. The server ignores it when it checks that a name is unique
+ * Converts between a {@link Gid} and its {@link XaName}. A gid does not fit the 64 + 64 bytes, so the owner is hashed. In place
+ * of its timeout, the gid has the name's format id, or a value that marks a padded name.
  */
-record Xid(String gtrid, String bqual, long format) {
+final class Xid {
 
-    /** What the gid of a new branch has in place of its timeout. */
-    static final Duration GID_TIMEOUT = Duration.ofMillis(XaNames.FORMAT_ID);
+    private static final Duration UNPADDED = Duration.ofMillis(XaNames.FORMAT_ID);
 
-    static Xid of(Gid gid, String schema) {
+    /** Exceeds every format id, because a starter up to 0.6 may have used the largest one for an unpadded name. */
+    private static final Duration PADDED = Duration.ofMillis(Integer.MAX_VALUE + 1L);
 
-        return new Xid(
-                gid.key().transaction() + ":" + gid.key().branch(),
-                XaNames.qualifier(
-                        gid.owner().participant().value(), schema, gid.owner().clusterOf(gid.key())),
-                gid.timeout().toMillis());
+    private Xid() {}
+
+    /** Returns what the gid of a new branch has in place of its timeout. */
+    static Duration gidTimeout(boolean padded) {
+        return padded ? PADDED : UNPADDED;
     }
 
-    /** Returns how the bqual of this participant's branches in this schema begins, for all clusters. */
+    static XaName of(Gid gid, String schema) {
+        String gtrid = gid.key().transaction() + ":" + gid.key().branch();
+        String bqual = XaNames.qualifier(
+                gid.owner().participant().value(), schema, gid.owner().clusterOf(gid.key()));
+        return gid.timeout().equals(PADDED)
+                ? XaName.padded(gtrid, bqual)
+                : new XaName(gtrid, bqual, gid.timeout().toMillis());
+    }
+
+    /** Returns how the qualifiers of this participant's branches in this schema begin, for all clusters. */
     static String prefix(Gid.Owner owner, String schema) {
         return XaNames.prefix(owner.participant().value(), schema);
     }
 
-    /** Returns the gid that this name stands for if it is a branch of this owner, cluster and schema. */
-    Optional<Gid> gid(Gid.Owner owner, String cluster, String schema) {
-        String[] parts = gtrid.split(":", -1);
+    /** Returns the gid that a name stands for if it is a branch of this owner, cluster and schema. */
+    static Optional<Gid> gid(XaName name, Gid.Owner owner, String cluster, String schema) {
+        String[] parts = name.key().split(":", -1);
         if (parts.length != 2) {
             return Optional.empty();
         }
         try {
             BranchKey key = owner.key(cluster, new TransactionId(parts[0]), new BranchId(parts[1]));
-            return Optional.of(new Gid(owner, key, Duration.ofMillis(format))).filter(gid -> equals(of(gid, schema)));
+            Gid gid = new Gid(owner, key, name.isPadded() ? PADDED : Duration.ofMillis(name.format()));
+            return name.equals(of(gid, schema)) ? Optional.of(gid) : Optional.empty();
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
-    }
-
-    /** Returns the name as XA statements take it. Only for names made by {@link #of}, which need no escaping. */
-    String sql() {
-        return "'" + gtrid + "','" + bqual + "'," + format;
     }
 }

@@ -83,7 +83,7 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public DatabaseStatus check(Gid.Owner owner) {
+    public DatabaseStatus check(Gid.Owner owner, boolean paddedXaNames) {
         return IndependentJdbc.of(dataSource)
                 .query(
                         STATUS_QUERY,

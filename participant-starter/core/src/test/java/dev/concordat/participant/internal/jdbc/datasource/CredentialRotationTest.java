@@ -53,7 +53,7 @@ class CredentialRotationTest {
             },
             (database, abortStartup) -> {},
             database -> {},
-            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
+            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO, false));
 
     private final ScriptedDatabase server =
             new ScriptedDatabase("app").withIdentity(1, "app", false).withSlots(10);

@@ -54,7 +54,7 @@ class DataSourceRegistryTest {
             (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), JdbcDefaults.callbacks(), held, slots),
             (database, abortStartup) -> events.add("start " + database.source()),
             database -> events.add("complete " + database.source()),
-            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
+            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO, false));
 
     private final ScriptedDatabase orders =
             new ScriptedDatabase("app").withIdentity(1, "app", false).withSlots(10);
@@ -326,7 +326,8 @@ class DataSourceRegistryTest {
     /** Works in a global transaction, on a connection to the given database. */
     private void work(ScriptedDatabase database) throws SQLException {
         BranchEnlistment enlistment = new BranchEnlistment(
-                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE),
+                () -> new BranchSettings(
+                        OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE, false),
                 () -> databases,
                 JdbcDefaults::callbacks,
                 TestDefaults::allowedWrites,

@@ -37,7 +37,8 @@ class InactiveScopeDataSourceTest {
                     1,
                     Duration.ofSeconds(1),
                     new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50)),
-                    Duration.ZERO));
+                    Duration.ZERO,
+                    false));
 
     @BeforeEach
     void start() {

@@ -7,8 +7,12 @@ import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.XaName;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class XidTest {
 
@@ -22,26 +26,31 @@ class XidTest {
                 .isEqualTo("'00000000010000000000000000:1.2','concordat:410a75829bc3e4b30848f7e708d996e5:bank',30000");
     }
 
-    @Test
-    void longestNamesFitTheServersLimits() {
+    @ParameterizedTest
+    @CsvSource({"false, 59, 1131376227", "true, 64, 2147483647"})
+    void longestNamesFitTheServersLimits(boolean padded, int gtridLength, long formatId) {
         Gid.Owner owner = new Gid.Owner("c".repeat(53), new ParticipantName("p".repeat(63)));
+        Gid gid = new Gid(owner, KEY.withBranch(new BranchId("b".repeat(32))), Xid.gidTimeout(padded));
 
-        Xid xid = Xid.of(new Gid(owner, KEY.withBranch(new BranchId("b".repeat(32))), Xid.GID_TIMEOUT), "s".repeat(64));
+        XaName xid = Xid.of(gid, "s".repeat(64));
 
-        assertThat(xid.gtrid()).hasSizeLessThanOrEqualTo(64);
+        assertThat(xid.gtrid()).hasSize(gtridLength);
         assertThat(xid.bqual()).hasSize(64);
-        assertThat(xid.format()).isEqualTo(1_131_376_227);
+        assertThat(xid.format()).isEqualTo(formatId);
+        assertThat(xid.isPadded()).isEqualTo(padded);
     }
 
-    @Test
-    void nameIsRecognizedOnlyForItsClusterAndSchema() {
-        Gid gid = new Gid(OWNER, KEY, Duration.ofSeconds(30));
-        Xid xid = Xid.of(gid, "orders");
+    /** The values are two timeouts of a starter up to 0.6, and what stands for unpadded and for padded names. */
+    @ParameterizedTest
+    @ValueSource(longs = {30_000, 2_147_483_647, 1_131_376_227, 2_147_483_648L})
+    void nameIsRecognizedOnlyForItsClusterAndSchema(long millis) {
+        Gid gid = new Gid(OWNER, KEY, Duration.ofMillis(millis));
+        XaName xid = Xid.of(gid, "orders");
 
-        assertThat(xid.gid(OWNER, "concordat", "orders")).contains(gid);
-        assertThat(xid.gid(OWNER, "other", "orders")).isEmpty();
-        assertThat(xid.gid(OWNER, "concordat", "stock")).isEmpty();
-        assertThat(new Xid("not:ours", xid.bqual(), 1).gid(OWNER, "concordat", "orders"))
+        assertThat(Xid.gid(xid, OWNER, "concordat", "orders")).contains(gid);
+        assertThat(Xid.gid(xid, OWNER, "other", "orders")).isEmpty();
+        assertThat(Xid.gid(xid, OWNER, "concordat", "stock")).isEmpty();
+        assertThat(Xid.gid(new XaName("not:ours", xid.bqual(), 1), OWNER, "concordat", "orders"))
                 .isEmpty();
     }
 }

@@ -1,0 +1,13 @@
+package dev.concordat.participant.internal.spring.properties;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The names of new branches in MySQL and MariaDB. Branches of every form are found and finished, whatever is set here.
+ *
+ * @param paddedXaNames Whether to pad XA names, so that a crash of MySQL loses no branch when other XA users share the
+ *     server. Enable it only after all instances have been upgraded: starters up to 0.7 cannot finish such branches.
+ */
+@ConfigurationProperties("concordat.participant")
+public record XaNameProperties(@DefaultValue("false") boolean paddedXaNames) {}
