@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.adapter.contextpropagation.ContextProp
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
+import dev.concordat.participant.internal.jdbc.connection.IncrementerPostProcessor;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldLimits;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
@@ -71,6 +72,12 @@ class ParticipantAutoConfiguration {
                         outsideWrites::getObject,
                         IndependentPackagesProperties.read(environment)),
                 enlistmentStatus);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    static IncrementerPostProcessor concordatIncrementerPostProcessor() {
+        return new IncrementerPostProcessor();
     }
 
     @Bean

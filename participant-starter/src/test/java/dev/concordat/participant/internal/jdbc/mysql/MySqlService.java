@@ -75,6 +75,11 @@ final class MySqlService implements AutoCloseable {
         return context.getBean(name, DataSource.class);
     }
 
+    /** Initializes an object as the context does its own beans. */
+    <T> T asBean(Class<T> type, T instance) {
+        return type.cast(context.getAutowireCapableBeanFactory().initializeBean(instance, type.getSimpleName()));
+    }
+
     /** Executes SQL in a local transaction of this DataSource. */
     void execute(String name, String sql) {
         new TransactionTemplate(new JdbcTransactionManager(dataSource(name)))

@@ -23,10 +23,12 @@ import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.flywaydb.core.Flyway;
@@ -42,7 +44,12 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.incrementer.AbstractColumnMaxValueIncrementer;
+import org.springframework.jdbc.support.incrementer.DataFieldMaxValueIncrementer;
+import org.springframework.jdbc.support.incrementer.MySQLIdentityColumnMaxValueIncrementer;
+import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -147,6 +154,49 @@ class MySqlServiceIT {
                 .hasSize(2)
                 .allMatch(sql -> sql.matches("(?s).*xa prepare '~[^']{63}','~[^']{63}',2147483647.*"));
         assertThat(texts(database, "note")).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, concordat.single-transaction=false",
+        "true, concordat.single-transaction=false",
+        "false, concordat.strict=true"
+    })
+    void incrementersDoNotRepeatNumbersAfterAnAbort(boolean lazy, String setting) {
+        plain(database).execute(NOTE);
+        plain(database).execute("create table counter as select 0 as id");
+        plain(database).execute("create table identities (id int auto_increment primary key)");
+        try (MySqlService service = new MySqlService(coordinator, Map.of("db", database), setting)) {
+            DataSource dataSource = service.dataSource("db");
+            DataSource source = lazy ? new LazyConnectionDataSourceProxy(dataSource) : dataSource;
+            TransactionTemplate local = new TransactionTemplate(new JdbcTransactionManager(dataSource));
+            for (PrepareMode mode : PrepareMode.values()) {
+                for (AbstractColumnMaxValueIncrementer incrementer : List.of(
+                        new MySQLMaxValueIncrementer(source, "counter", "id"),
+                        new MySQLIdentityColumnMaxValueIncrementer(dataSource, "identities", "id"))) {
+                    incrementer.setCacheSize(3);
+                    DataFieldMaxValueIncrementer bean = service.asBean(DataFieldMaxValueIncrementer.class, incrementer);
+                    List<Integer> numbers = new ArrayList<>();
+
+                    XaFixture.call(
+                            newKey("1"),
+                            mode,
+                            () -> local.executeWithoutResult(status -> {
+                                numbers.add(bean.nextIntValue());
+                                new JdbcTemplate(dataSource).update("insert into note values ('aborted')");
+                            }));
+                    service.send(
+                            Order.ABORT,
+                            service.databases().all().get(0).resource().inDoubt().stream()
+                                    .map(found -> found.branch())
+                                    .toList());
+                    Stream.generate(bean::nextIntValue).limit(5).forEach(numbers::add);
+
+                    assertThat(numbers).as("%s, %s", incrementer, mode).doesNotHaveDuplicates();
+                }
+            }
+        }
+        assertThat(texts(database, "note")).isEmpty();
     }
 
     private static LocalContainerEntityManagerFactoryBean jpa(DataSource dataSource) {

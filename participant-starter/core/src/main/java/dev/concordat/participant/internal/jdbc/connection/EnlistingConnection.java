@@ -73,6 +73,10 @@ public final class EnlistingConnection extends InterceptingConnection implements
         detector.markAcquiredByIndependentCode();
     }
 
+    void markAllocatingIds() {
+        detector.markAllocatingIds();
+    }
+
     /** Keeps the place until the local transaction ends. A held transaction that begins meanwhile has its own use of it. */
     void keepUntilTransactionEnds(Place place) {
         reserved = place;

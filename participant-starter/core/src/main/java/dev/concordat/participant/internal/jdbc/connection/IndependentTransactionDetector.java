@@ -13,11 +13,16 @@ final class IndependentTransactionDetector {
     private final BranchEnlistment enlistment;
     private final Optional<LocalTransactions.LocalTransaction> acquiredIn = LocalTransactions.innermost();
     private boolean acquiredByIndependentCode;
+    private boolean allocatesIds;
     private LocalTransactions.@Nullable LocalTransaction tccTry;
 
     /** Must be called on the thread that acquires the connection, whose Spring transaction it records. */
     IndependentTransactionDetector(BranchEnlistment enlistment) {
         this.enlistment = enlistment;
+    }
+
+    void markAllocatingIds() {
+        allocatesIds = true;
     }
 
     void markAcquiredByIndependentCode() {
@@ -39,9 +44,11 @@ final class IndependentTransactionDetector {
         return LocalTransactions.currentWrites() == RequiresNew.Writes.REFUSED && !isLibraryWork();
     }
 
-    /** As branches, Hibernate's allocations of ids would block every other allocation until the decision. */
+    /** As branches, allocations of ids would block every other allocation until the decision. */
     private boolean isLibraryWork() {
-        return (acquiredByIndependentCode && enlistment.independentPackages().isCaller())
+        return allocatesIds
+                || (acquiredByIndependentCode
+                        && enlistment.independentPackages().isCaller())
                 || Callers.isHibernateIsolatedWork();
     }
 
