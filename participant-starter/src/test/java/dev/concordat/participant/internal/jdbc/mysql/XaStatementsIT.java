@@ -10,6 +10,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -183,6 +184,28 @@ class XaStatementsIT {
             assertThat(session.send(Order.COMMIT, session.inDoubt().get(0))).isEqualTo(CommitResult.DONE);
             assertThat(session.notes()).containsExactlyInAnyOrder("C:\\", "; commit");
         }
+    }
+
+    /** MariaDB's driver gives errors of these classes the exception type of a lost connection. */
+    @ParameterizedTest
+    @ValueSource(strings = {"insert into guarded values (1)", "insert into positive (text, n) values ('a', -1)"})
+    void rejectedStatementIsNoLostConnection(String sql) {
+        fixture.plain.execute("create table if not exists guarded (i int)");
+        fixture.plain.execute("create trigger if not exists rejects before insert on guarded for each row"
+                + " signal sqlstate '45000' set message_text = 'out of stock'");
+        fixture.plain.execute("create or replace view positive as select * from note where n >= 0 with check option");
+
+        List<BranchKey> prepared = XaFixture.call(key, PrepareMode.ON_RETURN, () -> {
+            fixture.local.executeWithoutResult(status -> {
+                Throwable rejection = catchThrowable(() -> fixture.jdbc.update(sql));
+                assertThat(rejection).message().containsAnyOf("out of stock", "CHECK OPTION");
+                assertThat(ConnectionFailures.isRecorded(rejection)).isFalse();
+                fixture.write("declined");
+            });
+        });
+
+        assertThat(fixture.send(Order.COMMIT, prepared.get(0))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("declined");
     }
 
     private void createRoutines() {

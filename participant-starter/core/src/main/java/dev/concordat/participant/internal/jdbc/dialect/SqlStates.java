@@ -48,11 +48,19 @@ public final class SqlStates {
 
     /** Whether the connection could not be opened, has broken, or was closed by the server. */
     public static boolean isConnectionFailure(SQLException e) {
-        return e instanceof SQLTransientConnectionException
+        return (e instanceof SQLTransientConnectionException && !isServerError(e))
                 || e instanceof SQLNonTransientConnectionException
                 || of(e).startsWith("08")
                 || of(e).startsWith("57P")
                 || e.getErrorCode() == CONNECTION_KILLED;
+    }
+
+    /**
+     * MariaDB's driver uses the type of a transient connection failure for every SQLSTATE class that it does not know, such as that
+     * of {@code SIGNAL}. A pool's timeout has an error code only together with its cause.
+     */
+    private static boolean isServerError(SQLException e) {
+        return e.getErrorCode() > 0 && e.getCause() == null;
     }
 
     /** Returns the first SQLSTATE in an exception's cause chain; the empty string if there is none. */
