@@ -32,11 +32,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
@@ -206,6 +209,26 @@ class XaStatementsIT {
 
         assertThat(fixture.send(Order.COMMIT, prepared.get(0))).isEqualTo(CommitResult.DONE);
         assertThat(fixture.notes()).containsExactly("declined");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 64})
+    @ExtendWith(OutputCaptureExtension.class)
+    void writeToATableThatGhOstMigratesIsLoggedOnce(int nameLength, CapturedOutput output) {
+        String table = "t".repeat(nameLength);
+        fixture.plain.execute("create table " + table + " (i int)");
+        fixture.plain.execute("create table _%.59s_ghc (i int)".formatted(table));
+
+        fixture.branch(key, () -> {
+            fixture.write("not migrated");
+            fixture.jdbc.update("insert into " + table + " values (1)");
+            fixture.jdbc.update("insert into " + fixture.database.name() + "." + table + " values (2)");
+        });
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("gh-ost")))
+                .singleElement()
+                .asString()
+                .contains("WARN", "pt-online-schema-change", "table=" + table);
     }
 
     private void createRoutines() {
