@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,6 +188,32 @@ class HeldStartIT {
             assertThat(fixture.notes()).containsExactly("a");
             assertThat(query(physical, "show application_name")).doesNotStartWith("held ");
         }
+    }
+
+    /** Older drivers release the savepoint of a unit of work together with their own. */
+    @Test
+    void laterUnitsOfWorkKeepTheirSavepointsWhenTheDriverCleansUpItsOwn() throws SQLException {
+        String url = database.url() + (database.url().contains("?") ? "&" : "?");
+        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(url + "autosave=always&cleanupSavepoints=true");
+            pool.setUsername(database.user());
+            pool.setPassword(database.password());
+            pool.setMaximumPoolSize(2);
+            DataSource dataSource = fixture.enlist(pool);
+            for (String text : List.of("a", "b", "c")) {
+                try (BranchScope.Binding binding = scope.bind();
+                        Connection connection = dataSource.getConnection()) {
+                    JdbcFixture.local(
+                            connection, work -> JdbcFixture.execute(work, "insert into note values ('" + text + "')"));
+                }
+            }
+            scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
+
+            assertThat(fixture.resource().vote(fixture.key("1")).vote()).isEqualTo(Vote.PREPARED);
+            fixture.resource().commit(fixture.key("1"));
+        }
+        assertThat(fixture.notes()).containsExactly("a", "b", "c");
     }
 
     /** A pool without auto-commit rolls back only after statements that it has seen. */
