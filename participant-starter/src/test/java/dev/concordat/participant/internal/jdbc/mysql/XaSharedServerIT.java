@@ -72,6 +72,8 @@ class XaSharedServerIT {
         threads.shutdownNow();
         service.close();
         coordinator.close();
+        // The names of two other users can be inconsistent with each other.
+        plain(SERVER.admin()).execute("flush binary logs");
     }
 
     @AfterAll
