@@ -202,7 +202,7 @@ class InitiatorIT {
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining(stranger.url() + "/anything")
-                .hasMessageContaining("excluded-hosts");
+                .hasMessageContainingAll("excluded-hosts", "@ConcordatTest");
         assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
                 .endsWith("/abort"));
     }

@@ -54,7 +54,8 @@ final class IdentitySettings {
             throw new InvalidSettingException(
                     "This service has no participant name, which global transactions require.",
                     "Set concordat.participant.name or spring.application.name to"
-                            + " the same value on all instances of this service.");
+                            + " the same value on all instances of this service. In a test, add @ConcordatTest from"
+                            + " dev.concordat:concordat-test, which supplies a name and a coordinator.");
         }
         try {
             return new Gid.Owner(properties.clusterId(), participant(name));

@@ -73,6 +73,7 @@ class IdentityTest {
 
         assertThat(nobody.participant()).hasToString("nobody");
         assertThat(nobody.instance()).isNotBlank();
-        assertThat(nobody.missingSetting()).contains("has no participant name", "Set concordat.participant.name");
+        assertThat(nobody.missingSetting())
+                .contains("has no participant name", "Set concordat.participant.name", "@ConcordatTest");
     }
 }

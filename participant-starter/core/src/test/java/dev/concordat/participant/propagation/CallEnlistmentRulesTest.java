@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.mock.env.MockEnvironment;
 
 /** Tests which calls get a branch. */
 class CallEnlistmentRulesTest {
@@ -128,6 +129,21 @@ class CallEnlistmentRulesTest {
                 .startsWith(ELSEWHERE)
                 .endsWith("host=mail");
         assertThat(boundTransaction.registry.isEmpty()).isTrue();
+    }
+
+    @Test
+    void warningOfAnUnlistedHostDoesNotRecommendStrictModeIfItIsOn() {
+        boundTransaction.calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+
+        assertThat(boundTransaction.calls.opener().open(URI.create("http://mail/a"), null))
+                .isPresent();
+
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains(ELSEWHERE, "may write are rejected")
+                .doesNotContain("concordat.strict");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.coordinator.client;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.TlsFailure;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -109,6 +110,10 @@ final class HttpCall {
         if (failure instanceof SSLException && (reader == null || isCertificateRejection(failure))) {
             return new RequestResult.NotDelivered(RequestResult.NotDelivered.TLS_FAILURE + request.uri() + ": "
                     + TlsFailure.reason(failure, "concordat.coordinator.ssl-bundle"));
+        }
+        if (reader == null && failure instanceof ConnectException) {
+            return new RequestResult.NotDelivered("no connection to " + request.uri() + ": " + failure
+                    + ". Start a coordinator there (java -jar concordat-coordinator.jar), or correct the URL");
         }
         return reader == null && failure instanceof IOException
                 ? new RequestResult.NotDelivered("no connection to " + request.uri() + ": " + failure)

@@ -170,7 +170,9 @@ public final class OutsideWrites {
         } else if (isNew && IntStream.range(0, WARNINGS_PER_HOUR).anyMatch(hourlyWarnings::tryAcquire)) {
             LOG.warn(
                     "A write outside of any global transaction is committed independently."
-                            + " If that is intended, set concordat.participant.writes-outside=allow. Beyond "
+                            + " If its caller is in one, check the caller's client: RestClient.create() and new"
+                            + " RestTemplate() propagate nothing unless they are beans, so use Spring Boot's injected builder."
+                            + " Only if all such writes are intended, set concordat.participant.writes-outside=allow. Beyond "
                             + WARNINGS_PER_HOUR + " in an hour, such call sites are logged at INFO, at={}",
                     site);
         } else if (isNew) {

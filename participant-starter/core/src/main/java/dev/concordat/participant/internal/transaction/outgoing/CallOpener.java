@@ -334,9 +334,13 @@ public final class CallOpener {
         if (warned.tryAcquire(callTarget.host())) {
             LOG.warn(
                     "A host that is called during global transactions is in neither concordat.propagation.hosts nor"
-                            + " concordat.propagation.excluded-hosts. A service with a current starter rejects writes"
-                            + " in these calls; the writes of any other service are not atomic."
-                            + " concordat.strict=true rejects the requests that may write, host={}",
+                            + " concordat.propagation.excluded-hosts. Add it to the first if it has the starter, and"
+                            + " otherwise to the second. "
+                            + (isStrict()
+                                    ? "Until then, requests to it that may write are rejected"
+                                    : "A service with a current starter rejects writes in these calls; the writes of any other"
+                                            + " service are not atomic. concordat.strict=true rejects the requests that may write")
+                            + ", host={}",
                     callTarget.host().isEmpty() ? callTarget : callTarget.host());
         }
     }

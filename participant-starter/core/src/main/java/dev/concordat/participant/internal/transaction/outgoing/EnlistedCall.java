@@ -218,7 +218,8 @@ public final class EnlistedCall implements OutgoingCall {
                         + " disabled, or too old for Dubbo (0.5.0 or earlier). Add, enable or upgrade it. Adding the interface"
                 : detail + ", so it does not participate in global transactions. Add the starter there. If it"
                         + " is a participant, it must send the header even without branches (empty, or with"
-                        + " a read-only item), and proxies must forward it. Adding the host";
+                        + " a read-only item), and proxies must forward it. If it is a test's stub, use @ConcordatTest from"
+                        + " dev.concordat:concordat-test, which accepts stubs by default. Adding the host";
         return advice + " to concordat.propagation.excluded-hosts gives up atomicity: its writes stay when the"
                 + " transaction aborts";
     }

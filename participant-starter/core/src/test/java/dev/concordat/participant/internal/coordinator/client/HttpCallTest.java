@@ -2,11 +2,14 @@ package dev.concordat.participant.internal.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
+import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
@@ -235,6 +238,15 @@ class HttpCallTest {
         return new HttpCall(
                 new NodeConnections(settings, new ClientThreads()),
                 new NodeRequest(endpoint, "POST", endpoint.uri("/"), Map.of(), body, timeout));
+    }
+
+    @Test
+    void refusedConnectionExplainsHowToStartACoordinator() {
+        HttpCall call = call(URI.create(ClosedPort.URL), "", LONG);
+
+        assertThat(call.resultOf(catchThrowable(call::finish)))
+                .isInstanceOfSatisfying(RequestResult.NotDelivered.class, result -> assertThat(result.detail())
+                        .contains(ClosedPort.URL, "java -jar concordat-coordinator.jar"));
     }
 
     /** The body exceeds the socket buffers of loopback. */

@@ -54,6 +54,14 @@ class OutsideWritesTest {
     }
 
     @Test
+    void warningPointsToTheCallersClientBeforeTheSetting(CapturedOutput output) {
+        ready(Mode.WARN).onWrite(() -> false);
+
+        assertThat(output)
+                .containsSubsequence("check the caller's client", "RestClient.create()", "writes-outside=allow");
+    }
+
+    @Test
     void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
         new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient()).onWrite(() -> false);
         ready(Mode.ALLOW).onWrite(() -> false);
