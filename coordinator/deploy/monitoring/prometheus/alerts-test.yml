@@ -334,6 +334,22 @@ tests:
       - eval_time: 2m
         alertname: ConcordatWorkWithoutContext
         exp_alerts: []
+  - name: ConcordatSignaturesRefused is raised by repeated refusals, but not by one burst
+    interval: 1m
+    input_series:
+      - {series: 'concordat_signatures_refused_total{job="concordat-service",instance="bank-a"}', values: '0+1x12'}
+      - {series: 'concordat_signatures_refused_total{job="concordat-service",instance="bank-b"}', values: '0 50x12'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ConcordatSignaturesRefused
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: ConcordatSignaturesRefused
+        exp_alerts:
+          - exp_labels: {job: concordat-service, instance: bank-a, severity: warning}
+            exp_annotations:
+              summary: 'bank-a keeps refusing calls without a valid signature'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#signatures-are-refused
   - name: ConcordatPreparedTransactionOld is raised
     interval: 5s
     input_series:

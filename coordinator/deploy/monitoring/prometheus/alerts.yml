@@ -177,6 +177,15 @@ groups:
           summary: '{{ $labels.instance }} writes or calls a service from a task without a transaction context'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#work-has-no-transaction-context
 
+      - alert: ConcordatSignaturesRefused
+        # Any client can cause a refusal, so a single one or a short burst is not enough.
+        expr: increase(concordat_signatures_refused_total[5m]) > 0
+        for: 6m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} keeps refusing calls without a valid signature'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#signatures-are-refused
+
       - alert: ConcordatTableNotPurged
         expr: concordat_purge_oldest_age_seconds and concordat_purge_overdue > 100
         for: 1h

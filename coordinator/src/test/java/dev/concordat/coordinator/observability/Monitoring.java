@@ -79,6 +79,7 @@ public final class Monitoring {
                 || name.startsWith("concordat_outbox_")
                 || name.startsWith("concordat_purge_")
                 || name.startsWith("concordat_conversation_")
+                || name.startsWith("concordat_signatures_")
                 || name.startsWith("concordat_contextless_"));
         return metrics;
     }
