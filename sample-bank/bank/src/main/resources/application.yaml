@@ -40,7 +40,6 @@ concordat:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
   participant:
     name: bank-a
-    padded-xa-names: true
     snapshots: true
 ---
 spring:

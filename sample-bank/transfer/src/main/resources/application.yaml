@@ -54,7 +54,6 @@ concordat:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
   participant:
     name: transfer
-    padded-xa-names: true
 transfer:
   # The profiles fees and events keep the payments and the embedded broker's messages here.
   data-dir: transfer-data

@@ -69,6 +69,11 @@ class AotSwitchesTest {
         builtWith("concordat.strict", "false")
                 .withPropertyValues("concordat.strict=on", "concordat.enabled=TRUE")
                 .run(context -> assertThat(context).hasBean("flagged"));
+        builtWith("concordat.strict", "false")
+                .withPropertyValues("concordat.defaults=2027")
+                .run(context -> assertThat(context).hasBean("flagged"));
+        builtWith("concordat.defaults", "2027")
+                .run(context -> assertThat(context).doesNotHaveBean("flagged"));
 
         assertThat(output.getAll()).doesNotContain(DIFFERS);
     }

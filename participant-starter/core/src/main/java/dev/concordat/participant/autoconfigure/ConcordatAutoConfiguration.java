@@ -18,14 +18,12 @@ import dev.concordat.participant.internal.spring.annotation.GlobalTransactionalA
 import dev.concordat.participant.internal.spring.annotation.GlobalTransactionalPostProcessor;
 import dev.concordat.participant.internal.spring.annotation.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.spring.properties.CoordinatorServiceProperties;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionLocks;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.initiator.CoordinatedTransactionTemplate;
 import dev.concordat.participant.internal.transaction.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.transaction.initiator.Initiator;
@@ -58,7 +56,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Auto-configures the initiator, which needs neither a database nor a web server. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
-@EnableConfigurationProperties({ConcordatProperties.class, StrictMode.class, SingleTransactionProperties.class})
+@EnableConfigurationProperties(ConcordatProperties.class)
 @Import({
     StrictModeConfiguration.class,
     OnePhaseConfiguration.class,

@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;
 import dev.concordat.participant.internal.spring.annotation.AnnotationVerifier;
 import dev.concordat.participant.internal.spring.annotation.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
-import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
@@ -38,11 +37,7 @@ import org.springframework.util.ClassUtils;
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnClass(name = "org.springframework.transaction.TransactionExecutionListener")
-@EnableConfigurationProperties({
-    IndependentPackagesProperties.class,
-    RequiresNewProperties.class,
-    MissingTransactionalProperties.class
-})
+@EnableConfigurationProperties({IndependentPackagesProperties.class, RequiresNewProperties.class})
 class LocalTransactionsAutoConfiguration {
 
     /** The JPA check also covers Hibernate's SessionFactory, which is an EntityManagerFactory. */

@@ -29,6 +29,7 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -74,9 +75,9 @@ class LockConfiguration {
     @DependsOnDatabaseInitialization
     @ConditionalOnMissingBean
     FencingTokens concordatFencingTokens(
-            ObjectProvider<DataSource> dataSource, ConcordatProperties properties, StrictMode mode) {
+            ObjectProvider<DataSource> dataSource, ConcordatProperties properties, Environment environment) {
         boolean mayCreate = properties.participant().createsSchema();
-        return new JdbcFencingTokens(dataSource.getObject(), mayCreate, mode);
+        return new JdbcFencingTokens(dataSource.getObject(), mayCreate, StrictMode.of(environment));
     }
 
     private static Supplier<LockClient> client(ObjectProvider<CoordinatorClient> coordinators) {

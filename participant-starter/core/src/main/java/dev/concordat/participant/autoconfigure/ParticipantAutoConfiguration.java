@@ -47,7 +47,7 @@ import org.springframework.core.env.Environment;
         afterName = {NoDatabaseAutoConfiguration.BOOT_4_DATA_SOURCE, NoDatabaseAutoConfiguration.BOOT_3_DATA_SOURCE})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSourceCondition.class)
-@EnableConfigurationProperties({CallbackProperties.class, XaNameProperties.class})
+@EnableConfigurationProperties(CallbackProperties.class)
 @Import({ParticipantStartConfiguration.class, ResourceConfiguration.class, DynamicDataSourceConfiguration.class})
 class ParticipantAutoConfiguration {
 
@@ -83,14 +83,14 @@ class ParticipantAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     BranchSettings concordatBranchSettings(
-            ConcordatProperties properties, Identity identity, WaitReporter waits, XaNameProperties names) {
+            ConcordatProperties properties, Identity identity, WaitReporter waits, Environment environment) {
         return new BranchSettings(
                 identity.owner(),
                 properties.participant().lockTimeout(),
                 properties.participant().allowAutoCommitWrites(),
                 properties.participant().prepare(),
                 waits,
-                names.paddedXaNames());
+                XaNameProperties.isSet(environment));
     }
 
     @Bean
@@ -130,7 +130,6 @@ class ParticipantAutoConfiguration {
             DeferredCallbacks callbacks,
             SlotAllocator slots,
             ConcordatProperties properties,
-            XaNameProperties names,
             Environment environment,
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         DataSourceRegistry dataSources = new DataSourceRegistry(
@@ -156,7 +155,7 @@ class ParticipantAutoConfiguration {
                         properties.phaseTwo().patience().dividedBy(2),
                         slots,
                         properties.participant().maxSilence(),
-                        names.paddedXaNames()));
+                        XaNameProperties.isSet(environment)));
         dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
         return dataSources;
     }

@@ -63,8 +63,9 @@ class ParticipationAutoConfiguration {
     }
 
     @Bean
-    ParticipationReport concordatParticipationReport(ObjectProvider<Participation.Source> sources) {
-        return new ParticipationReport(sources);
+    ParticipationReport concordatParticipationReport(
+            ObjectProvider<Participation.Source> sources, Environment environment) {
+        return new ParticipationReport(sources, environment);
     }
 
     /** Reports executors as unknown: their tasks join a transaction only if its context is propagated. */

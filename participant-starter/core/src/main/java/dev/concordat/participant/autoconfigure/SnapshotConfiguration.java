@@ -24,6 +24,7 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 
 /** Configures consistent reads. */
 @Configuration(proxyBeanMethods = false)
@@ -41,10 +42,13 @@ class SnapshotConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnFlag("concordat.participant.snapshots")
     SnapshotOrders concordatSnapshotOrders(
-            Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources, StrictMode mode) {
+            Identity identity,
+            Clusters clusters,
+            ObjectProvider<DataSourceRegistry> dataSources,
+            Environment environment) {
         CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
         DataSourceRegistry registry = dataSources.getIfAvailable();
-        if (registry != null && mode.strict()) {
+        if (registry != null && StrictMode.of(environment).strict()) {
             registry.refuseSharedPools();
         }
         return new SnapshotOrders(self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry));

@@ -10,6 +10,7 @@ import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -60,6 +61,7 @@ import org.springframework.web.bind.annotation.RestController;
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
             "server.http2.enabled=true",
+            "concordat.defaults=2027",
             "concordat.propagation.hosts=127.0.0.1",
             "concordat.await-completion=10s",
             "dubbo.enabled=false",
@@ -81,6 +83,7 @@ class TestKitTest {
 
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
+        registry.add("concordat.strict", () -> "false");
         registry.add("spring.datasource.url", DATABASE::url);
         registry.add("spring.datasource.username", DATABASE::user);
         registry.add("spring.datasource.password", DATABASE::password);
@@ -90,6 +93,11 @@ class TestKitTest {
     void createTable(@Autowired JdbcClient jdbc) {
         jdbc.sql("create table if not exists orders (item text); delete from orders")
                 .update();
+    }
+
+    @Test
+    void defaultsApplyExceptForADynamicProperty(@Autowired ScopePolicy policy) {
+        assertThat(policy).returns(true, ScopePolicy::singleTransaction).returns(false, ScopePolicy::strict);
     }
 
     @Test

@@ -40,7 +40,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.context.WebApplicationContext;
 
 /** Tests the kit and the other features with the recommended settings. */
-@SpringBootTest(properties = {"concordat.single-transaction=true", "concordat.strict=true"})
+@SpringBootTest
 @ConcordatTest
 @Import(SingleTransactionKitIT.Counter.class)
 @Tag("long")
@@ -59,6 +59,7 @@ class SingleTransactionKitIT {
 
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
+        registry.add("concordat.defaults", () -> "2027");
         registry.add("spring.datasource.url", DATABASE::url);
         registry.add("spring.datasource.username", DATABASE::user);
         registry.add("spring.datasource.password", DATABASE::password);

@@ -36,6 +36,7 @@ class AotIT {
                 directory,
                 "--concordat.participant.snapshots=true",
                 "--concordat.strict=${STRICT}",
+                "--concordat.defaults=${DEFAULTS}",
                 "--concordat.coordinator.urls=${COORDINATORS}",
                 "--concordat.coordinator.token-file=missing");
     }
@@ -57,7 +58,8 @@ class AotIT {
                     "--spring.datasource.password=" + database.password(),
                     "--concordat.coordinator.urls=" + coordinator.url(),
                     "--concordat.await-completion=20s",
-                    "--concordat.strict=true",
+                    "--concordat.defaults=2027",
+                    "--concordat.single-transaction=false",
                     "--concordat.outbox.enabled=off",
                     "--concordat.one-phase-commit=on");
 

@@ -25,6 +25,7 @@ import org.springframework.cloud.stream.config.BindingServiceProperties;
 import org.springframework.cloud.stream.config.ProducerMessageHandlerCustomizer;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
 
@@ -84,7 +85,7 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
         ProducerMessageHandlerCustomizer<MessageHandler> capturing = (handler, destination) -> {
             application.configure(handler, destination);
             if (channel == null || isAsynchronous() || !channel.capture(handler, destination)) {
-                if (beans.getBean(StrictMode.class).strict()) {
+                if (StrictMode.of(beans.getBean(Environment.class)).strict()) {
                     // Spring Cloud Stream only logs an exception here, after which an asynchronous send is lost.
                     throw new ServiceConfigurationError("concordat.strict=true rejects the binding to '" + destination
                             + "', because its messages would bypass the outbox. Use the Kafka or RabbitMQ (AMQP) binder"

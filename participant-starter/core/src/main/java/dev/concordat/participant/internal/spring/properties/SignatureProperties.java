@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.spring.properties;
 
+import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.protocol.internal.UserInput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.springframework.core.env.Environment;
  * @param acceptUnsigned Whether a service with secrets still accepts and counts unsigned calls. Use it only while you introduce
  *     the secrets.
  * @param acceptTickets Whether plain REST callers may put their requests into a transaction that they have begun at the
- *     coordinators. By default, only a service without secrets accepts them.
+ *     coordinators. True with concordat.defaults; otherwise only a service without secrets accepts them.
  */
 @ConfigurationProperties("concordat.propagation")
 public record SignatureProperties(
@@ -38,7 +39,13 @@ public record SignatureProperties(
 
     /** Reads the properties. They are no bean, so that Actuator does not list them. */
     public static SignatureProperties read(Environment environment) {
-        return Binder.get(environment).bindOrCreate("concordat.propagation", SignatureProperties.class);
+        SignatureProperties bound =
+                Binder.get(environment).bindOrCreate("concordat.propagation", SignatureProperties.class);
+        return new SignatureProperties(
+                bound.secrets(),
+                bound.acceptUnsigned(),
+                Defaults.get(environment, "concordat.propagation.accept-tickets", Boolean.class)
+                        .orElse(null));
     }
 
     @Override

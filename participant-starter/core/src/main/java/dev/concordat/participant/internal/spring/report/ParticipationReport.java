@@ -1,14 +1,22 @@
 package dev.concordat.participant.internal.spring.report;
 
+import dev.concordat.participant.internal.spring.properties.XaNameProperties;
+import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
+import dev.concordat.participant.internal.spring.properties.SignatureProperties;
+import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
+import dev.concordat.participant.internal.spring.settings.Defaults;
+import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.internal.BuildVersion;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.core.env.Environment;
 
 /**
- * Logs at startup the starter's version, and whether the application's clients and executors participate in global
+ * Logs at startup the starter's version and main settings, and whether the application's clients and executors participate in global
  * transactions, one line per bean.
  */
 public final class ParticipationReport implements ApplicationListener<ApplicationReadyEvent> {
@@ -16,14 +24,28 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
     private static final Logger LOG = LoggerFactory.getLogger(ParticipationReport.class);
 
     private final ObjectProvider<Participation.Source> sources;
+    private final Environment environment;
 
-    public ParticipationReport(ObjectProvider<Participation.Source> sources) {
+    public ParticipationReport(ObjectProvider<Participation.Source> sources, Environment environment) {
         this.sources = sources;
+        this.environment = environment;
     }
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
-        LOG.info("Concordat started, version={}", BuildVersion.current());
+        LOG.info(
+                "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
+                        + " paddedXaNames={}, acceptTickets={}",
+                BuildVersion.current(),
+                Defaults.selected(environment).orElse("none"),
+                SingleTransactionProperties.isSet(environment),
+                StrictMode.of(environment).strict(),
+                MissingTransactionalProperties.read(environment)
+                        .missingTransactional()
+                        .name()
+                        .toLowerCase(Locale.ROOT),
+                XaNameProperties.isSet(environment),
+                SignatureProperties.read(environment).allowsTickets());
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 

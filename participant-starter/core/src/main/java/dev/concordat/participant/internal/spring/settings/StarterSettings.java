@@ -21,6 +21,7 @@ public final class StarterSettings {
 
     public static void check(ConfigurableEnvironment environment) {
         checkEnabled(environment.getProperty(ENABLED, "true"));
+        var unused = Defaults.selected(environment);
         checkDiscoveryType(environment.getProperty(DISCOVERY_TYPE, ""));
         for (SettingFinding finding : SettingsCheck.run(environment, "", StarterSettings::isSecurity, false)) {
             String problem = finding.key() + ": " + finding.problem() + ". " + finding.remedy() + ".";
@@ -33,11 +34,11 @@ public final class StarterSettings {
     }
 
     private static void checkPrepare(ConfigurableEnvironment environment) {
-        Binder binder = Binder.get(environment);
-        String prepare = binder.bind("concordat.prepare", String.class).orElse(null);
+        String prepare =
+                Binder.get(environment).bind("concordat.prepare", String.class).orElse(null);
         if (prepare != null
                 && prepare.strip().matches("(?i)on[-_]?return")
-                && binder.bind("concordat.single-transaction", Boolean.class).orElse(false)) {
+                && Defaults.isSet(environment, "concordat.single-transaction")) {
             LOG.warn(
                     "A property needs attention, problem={}",
                     "concordat.prepare=on-return is ignored, because concordat.single-transaction is true. Remove it,"

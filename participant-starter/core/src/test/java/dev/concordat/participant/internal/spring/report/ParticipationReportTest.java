@@ -21,6 +21,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.StaticApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 
 /** Tests the participation report, which is logged at the end of startup and never fails it. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -30,6 +31,8 @@ class ParticipationReportTest {
             new Participation("RestClient", "hotels", Participation.Status.PARTICIPATING, "it may");
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(ParticipationReport.class);
+
+    private final MockEnvironment environment = new MockEnvironment();
 
     @BeforeEach
     void enableLogging() {
@@ -41,12 +44,12 @@ class ParticipationReportTest {
         logger.setLevel(null);
     }
 
-    private static void report(Participation.Source... sources) {
+    private void report(Participation.Source... sources) {
         StaticListableBeanFactory beans = new StaticListableBeanFactory();
         for (int i = 0; i < sources.length; i++) {
             beans.addBean("source" + i, sources[i]);
         }
-        new ParticipationReport(beans.getBeanProvider(Participation.Source.class))
+        new ParticipationReport(beans.getBeanProvider(Participation.Source.class), environment)
                 .onApplicationEvent(new ApplicationReadyEvent(
                         new SpringApplication(), new String[0], new StaticApplicationContext(), Duration.ZERO));
     }
@@ -56,6 +59,22 @@ class ParticipationReportTest {
         report();
 
         assertThat(output).contains("Concordat started, version=" + BuildVersion.current());
+    }
+
+    @Test
+    void logsTheEffectiveSettings(CapturedOutput output) {
+        environment.setProperty("concordat.propagation.secrets", "a-secret");
+        report();
+        environment.withProperty("concordat.defaults", "2027").setProperty("concordat.strict", "false");
+        report();
+
+        assertThat(output)
+                .contains(
+                        "defaults=none, singleTransaction=false, strict=false, missingTransactional=warn,"
+                                + " paddedXaNames=false, acceptTickets=false",
+                        "defaults=2027, singleTransaction=true, strict=false, missingTransactional=reject,"
+                                + " paddedXaNames=true, acceptTickets=true")
+                .doesNotContain("a-secret");
     }
 
     @Test

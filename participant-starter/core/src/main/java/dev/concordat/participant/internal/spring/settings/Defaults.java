@@ -1,0 +1,64 @@
+package dev.concordat.participant.internal.spring.settings;
+
+import dev.concordat.protocol.internal.UserInput;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * Supplies the values of the properties that {@code concordat.defaults} selects. They are applied when a property is read, so
+ * the order of the property sources does not matter (ADR 99). Read them with {@link #get}, never from a bound bean.
+ *
+ * @param defaults Selects a set of recommended settings, whose meaning never changes. The only one is 2027. A property that
+ *     you set yourself takes precedence.
+ */
+@ConfigurationProperties("concordat")
+public record Defaults(@Nullable String defaults) {
+
+    private static final String NAME = "concordat.defaults";
+
+    /** A released set never changes. A new recommendation needs a new set. */
+    static final Map<String, Map<String, String>> SETS = Map.of(
+            "2027",
+            Map.of(
+                    "concordat.single-transaction", "true",
+                    "concordat.strict", "true",
+                    "concordat.participant.missing-transactional", "reject",
+                    "concordat.participant.padded-xa-names", "true",
+                    "concordat.propagation.accept-tickets", "true"));
+
+    /** Returns the name of the selected set, if any. Throws {@link InvalidSettingException} if it is unknown. */
+    public static Optional<String> selected(Environment environment) {
+        Optional<String> name = bind(Binder.get(environment), NAME, String.class)
+                .map(UserInput::trim)
+                .filter(text -> !text.isEmpty());
+        if (name.isPresent() && !SETS.containsKey(name.get())) {
+            throw new InvalidSettingException(
+                    NAME + " is '" + name.get() + "', but this starter knows only "
+                            + String.join(", ", new TreeSet<>(SETS.keySet())) + ".",
+                    "Set " + NAME + " to a known value, or upgrade the starter.");
+        }
+        return name;
+    }
+
+    /** Returns the property's explicit value, or else the one that the selected set gives it. */
+    public static <T> Optional<T> get(Environment environment, String property, Class<T> type) {
+        return bind(Binder.get(environment), property, type).or(() -> selected(environment)
+                .map(name -> new Binder(new MapConfigurationPropertySource(SETS.getOrDefault(name, Map.of()))))
+                .flatMap(set -> bind(set, property, type)));
+    }
+
+    /** Whether the flag is true, explicitly or through the selected set. */
+    public static boolean isSet(Environment environment, String flag) {
+        return get(environment, flag, Boolean.class).orElse(false);
+    }
+
+    private static <T> Optional<T> bind(Binder binder, String property, Class<T> type) {
+        return Optional.ofNullable(binder.bind(property, type).orElse(null));
+    }
+}
