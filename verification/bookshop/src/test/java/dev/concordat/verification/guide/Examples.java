@@ -2,6 +2,7 @@ package dev.concordat.verification.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
 
@@ -23,7 +24,7 @@ final class Examples {
                                 "-d",
                                 output.toString(),
                                 "-cp",
-                                CLASS_PATH,
+                                CLASS_PATH + File.pathSeparator + output,
                                 source.toString()))
                 .isZero();
     }

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -51,10 +50,11 @@ record Page(String text) {
             throw new AssertionError("the page has no heading " + heading);
         }
         int end = text.indexOf("\n## ", start + 1);
-        return Pattern.compile("\n```\n(.*?)```\n", Pattern.DOTALL)
+        return Pattern.compile("```([a-z]*)\n(.*?)```", Pattern.DOTALL)
                 .matcher(text.substring(start, end))
                 .results()
-                .map((MatchResult block) -> block.group(1))
+                .filter(block -> block.group(1).isEmpty())
+                .map(block -> block.group(2))
                 .toList();
     }
 }
