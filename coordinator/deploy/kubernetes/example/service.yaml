@@ -17,6 +17,8 @@ spec:
         - name: orders
           image: orders
           env:
+            - name: CONCORDAT_DEFAULTS
+              value: "2027"
             - name: CONCORDAT_COORDINATOR_URLS
               value: http://concordat-nodes.concordat:8700
             # This service's line in the file "tokens".
@@ -27,7 +29,7 @@ spec:
               valueFrom:
                 secretKeyRef: {name: concordat-propagation, key: secrets}
           lifecycle:
-            # The pod must leave its Service before it starts to refuse new transactions.
+            # The pod must leave its Service before it starts to refuse new transactions. The sleep action needs
+            # Kubernetes 1.30, but no sleep command in the image, which Spring Boot's default image lacks.
             preStop:
-              exec:
-                command: [sleep, "5"]
+              sleep: {seconds: 5}

@@ -1,11 +1,13 @@
 package dev.concordat.coordinator.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
@@ -63,6 +65,13 @@ class DeploymentFilesTest {
         }
     }
 
+    @Test
+    void exampleOfAServiceIsValidForKubernetes() throws IOException {
+        Object manifest = new Yaml().load(Files.readString(KUBERNETES.resolve("example/service.yaml")));
+
+        assertThatNoException().isThrownBy(() -> V1Deployment.validateJsonElement(new Gson().toJsonTree(manifest)));
+    }
+
     /** When memory is low no node is ready, and memory stays low unless leases and inquiries still reach the nodes. */
     @Test
     void servicesPublishNodesThatAreNotReady() throws IOException {
@@ -86,6 +95,7 @@ class DeploymentFilesTest {
                 Path.of("deploy", "systemd", "coordinator.env"),
                 Path.of("deploy", "systemd", "concordat-coordinator.service"),
                 KUBERNETES.resolve("coordinators.yaml"),
+                KUBERNETES.resolve("example/service.yaml"),
                 KUBERNETES.resolve("settings.env"),
                 KUBERNETES.resolve("tokens.env"))) {
             Set<String> named = VARIABLE.matcher(Files.readString(file))
