@@ -34,8 +34,7 @@ management:
       probes:
         enabled: true
 concordat:
-  single-transaction: true
-  strict: true
+  defaults: 2027
   coordinator:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
   participant:

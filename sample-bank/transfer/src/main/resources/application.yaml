@@ -42,8 +42,7 @@ management:
       probes:
         enabled: true
 concordat:
-  single-transaction: true
-  strict: true
+  defaults: 2027
   timeout: ${transfer.timeout:10s}
   # Stores a rejection under its Idempotency-Key without the coordinators. Transfers always use two phases.
   one-phase-commit: true

@@ -91,10 +91,10 @@ class SpringBootGuideIT {
     }
 
     @Test
-    void readmeHasTheMethodAndTheCheckOfTheGuide() {
+    void readmeHasTheMethodAndTheDefaultsOfTheGuide() {
         assertThat(GUIDE.blockWith("class Orders")).containsIgnoringWhitespaces(README.blockWith("void pay"));
-        assertThat(README.blockWith("spring.application.name"))
-                .contains("concordat.participant.missing-transactional: reject");
+        assertThat(README.blockWith("spring.application.name")).contains("concordat.defaults: 2027");
+        assertThat(GUIDE.blockWith("spring.application.name")).contains("defaults: 2027");
     }
 
     @Test
