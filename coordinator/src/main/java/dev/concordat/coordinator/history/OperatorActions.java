@@ -31,6 +31,7 @@ final class OperatorActions {
             case BEGUN,
                     BRANCH_ENLISTED,
                     BRANCH_VOTED,
+                    CALL_REPORTED,
                     SUSPENDED,
                     RESUMED,
                     COMMIT_DECIDED,
