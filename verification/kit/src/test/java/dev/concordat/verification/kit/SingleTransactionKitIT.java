@@ -18,8 +18,10 @@ import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,12 +29,17 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Import;
+import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -42,7 +49,7 @@ import org.springframework.web.context.WebApplicationContext;
 /** Tests the kit and the other features with the recommended settings. */
 @SpringBootTest
 @ConcordatTest
-@Import(SingleTransactionKitIT.Counter.class)
+@Import({SingleTransactionKitIT.Counter.class, SingleTransactionKitIT.Locker.class})
 @Tag("long")
 class SingleTransactionKitIT {
 
@@ -106,6 +113,31 @@ class SingleTransactionKitIT {
         public void cancel() {}
     }
 
+    /** Takes a session's lock, fails, and releases the lock in a listener. */
+    @RestController
+    record Locker(JdbcClient jdbc, TransactionTemplate local, ApplicationEventPublisher events) {
+
+        static final List<Boolean> RELEASES = new CopyOnWriteArrayList<>();
+
+        record Locked() {}
+
+        @PostMapping("/lock-and-fail")
+        public ResponseEntity<Void> lockAndFail() {
+            local.executeWithoutResult(status -> {
+                jdbc.sql("select pg_try_advisory_lock(7)").query(Boolean.class).single();
+                events.publishEvent(new Locked());
+            });
+            return ResponseEntity.badRequest().build();
+        }
+
+        @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
+        public void release(Locked event) {
+            RELEASES.add(jdbc.sql("select pg_advisory_unlock(7)")
+                    .query(Boolean.class)
+                    .single());
+        }
+    }
+
     @AfterEach
     void deleteOrders(@Autowired JdbcClient jdbc) {
         jdbc.sql("delete from orders").update();
@@ -146,6 +178,18 @@ class SingleTransactionKitIT {
                 .toBodilessEntity();
 
         assertThat(counter.items()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aListenerWaitsForTheHeldSessionThatHasItsLock() throws Exception {
+        CallerTransaction transaction = concordat.begin();
+        transaction.mvc().perform(post("/count/a")).andExpect(status().isOk());
+        transaction.mvc().perform(post("/lock-and-fail")).andExpect(status().isBadRequest());
+        await().during(Duration.ofMillis(300)).until(Locker.RELEASES::isEmpty);
+
+        transaction.commit();
+
+        await().untilAsserted(() -> assertThat(Locker.RELEASES).containsExactly(true));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.listeners;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
+import dev.concordat.participant.internal.transaction.context.PendingCallbacks;
 import dev.concordat.participant.internal.transaction.context.ScopeCallbacks;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
@@ -165,7 +166,8 @@ public final class AwaitedOutcomes implements SmartLifecycle {
     }
 
     private boolean isFinished(List<AwaitedScope> scopes) {
-        if (!scopes.stream().allMatch(AwaitedScope::isDecided)) {
+        // An abort is known before its rollback has ended, and a failed call before its held branch has.
+        if (!scopes.stream().allMatch(awaited -> awaited.isDecided() && !PendingCallbacks.mustWait(awaited.scope()))) {
             return false;
         }
         TransactionId transaction = scopes.get(0).scope().transaction();

@@ -98,6 +98,11 @@ final class SessionLocks implements PendingCallbacks.Resource {
     }
 
     @Override
+    public boolean isUsedBy(BranchScope scope) {
+        return enlistment.holds(scope);
+    }
+
+    @Override
     public void afterCallbacks() {
         sessions.forEach(LockingSession::closeIfUnused);
     }

@@ -25,6 +25,9 @@ public final class PendingCallbacks {
 
         /** Called whenever the last pending callback has run. */
         void afterCallbacks();
+
+        /** Whether the scope's transaction still uses it, so that a callback could not get it now. */
+        boolean isUsedBy(BranchScope scope);
     }
 
     /** Returns the resources of the thread's scope, or else of the scope whose callback the thread runs. */
@@ -32,6 +35,11 @@ public final class PendingCallbacks {
         BranchScope scope = ThreadBinding.currentScope();
         PendingCallbacks current = scope == null ? RUNNING.get() : scope.pendingCallbacks();
         return current == null ? List.of() : current.resources;
+    }
+
+    /** Whether the callbacks of this scope must wait for one of their resources. */
+    public static boolean mustWait(BranchScope scope) {
+        return scope.pendingCallbacks().resources.stream().anyMatch(resource -> resource.isUsedBy(scope));
     }
 
     public void keep(Resource resource) {
