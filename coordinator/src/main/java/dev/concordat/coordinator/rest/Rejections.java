@@ -48,7 +48,7 @@ final class Rejections {
                 Problem.TRANSACTION_UNKNOWN
                         .because(
                                 "No transaction with this id is known in this cluster: check the id, and use the cluster where"
-                                        + " it was begun. One that was never begun is committed with its branches.")
+                                        + " it was begun. To commit without a begin, list the branches.")
                         .withTransaction(unknown.transaction());
             case Rejection.NotOwner refusal ->
                 Problem.FORBIDDEN

@@ -145,7 +145,6 @@ final class TicketController {
                 : AbortProblems.problem(
                         transaction,
                         reason,
-                        "The transaction is aborted (" + reason.wireName()
-                                + "), and the response to its commit says why. " + AbortProblems.CALLS_ROLLED_BACK);
+                        "The transaction is aborted (" + reason.wireName() + "). " + AbortProblems.CALLS_ROLLED_BACK);
     }
 }
