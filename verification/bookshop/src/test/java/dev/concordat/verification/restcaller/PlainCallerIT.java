@@ -9,6 +9,7 @@ import dev.concordat.verification.restcaller.PlainCaller.Response;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.Ports;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -22,7 +23,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -82,6 +85,21 @@ class PlainCallerIT {
 
         awaitEntries(3, 2);
         assertThat(caller.call(shop + add).problem()).isEqualTo("409 transaction-committed");
+    }
+
+    @Test
+    @Tag("long")
+    void clientWithGeneratedTypesCommitsBothCallsOrNeither(@TempDir Path directory) throws Exception {
+        TypeScriptClient client = TypeScriptClient.build(directory);
+        String coordinator = SharedServers.shared().coordinator().toString();
+
+        TypeScriptClient.Result failed = client.transfer(coordinator, shop + add + "?fail=true", stock + add);
+        TypeScriptClient.Result committed = client.transfer(coordinator, shop + add, stock + add);
+
+        assertThat(failed.code()).isNotZero();
+        assertThat(failed.output()).contains("responded 422");
+        assertThat(committed.code()).as(committed.output()).isZero();
+        awaitEntries(1, 1);
     }
 
     @Test
