@@ -8,6 +8,7 @@ import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.protocol.internal.TicketContext;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -81,7 +82,8 @@ class FullNodeTest {
 
     @Test
     void fullNodeRejectsEveryRequestThatStoresMoreAndFinishesItsWork() {
-        String begun = node.post("/v1/transactions", "{}").text("transaction");
+        Response begin = node.post("/v1/transactions", "{}");
+        String begun = begin.text("transaction");
         String saga = node.post("/v1/sagas", "{}").text("transaction");
         String committing = "/v1/transactions/" + node.newId().value() + "/commit";
         assertThat(node.post(committing, BRANCHES).status()).isEqualTo(200);
@@ -90,6 +92,7 @@ class FullNodeTest {
 
         setFreeHeap(200);
         rejectsNewWork(begun, saga);
+        rejectsAReport(begun, TicketContext.parse(begin.text("context")).ticket());
         rejectsGrowthOfAnLra(lra, recovery);
         setFreeHeap(100);
         rejectsFinishingWorkThatStoresMore(begun, saga);
@@ -123,6 +126,15 @@ class FullNodeTest {
                         .response()
                         .body())
                 .contains("503");
+    }
+
+    private void rejectsAReport(String begun, String ticket) {
+        String field = "\"ticket\":\"" + ticket + "\"";
+        assertThat(send("POST /v1/transactions/{id}/ticket", "{" + field + "}", begun)
+                        .status())
+                .isEqualTo(200);
+        assertRejected(
+                "POST /v1/transactions/{id}/calls", "{" + field + ",\"call\":\"c1\",\"participant\":\"hotel\"}", begun);
     }
 
     private void rejectsGrowthOfAnLra(String lra, String recovery) {
