@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,6 +44,9 @@ class ReleasedVersionsIT {
 
     /** A plain REST caller needs them of every holder. */
     private static final String FIRST_WITH_RECEIPTS = "0.6";
+
+    /** Its feature level is 9. */
+    private static final String LAST_WITHOUT_TICKETS = "0.7";
 
     static Stream<String> releases() {
         return Stream.of(System.getProperty("releases", "0.7").split(","));
@@ -124,6 +129,71 @@ class ReleasedVersionsIT {
         }
     }
 
+    /** A node of 0.7 halts at an entry of level 10, so its reads show that none has been written. */
+    @Test
+    @Tag("exhaustive")
+    void plainCallerGetsAContextOnceTheLastNodeIsUpgraded(@TempDir Path data) throws Exception {
+        try (UpgradingCluster cluster = new UpgradingCluster(Release.of(LAST_WITHOUT_TICKETS), data);
+                CounterServices services = new CounterServices()) {
+            List<CounterDatabase> counters = Stream.of("rolling_first", "rolling_second")
+                    .map(CounterDatabase::create)
+                    .toList();
+            Map<String, String> nodes = Map.of(
+                    "concordat.coordinator.urls",
+                    cluster.urls().stream().map(URI::toString).collect(Collectors.joining(",")));
+            URI upgraded = cluster.urls().getFirst();
+            JavaProcess first = start(services, counters.getFirst(), upgraded, nodes);
+            JavaProcess second = start(services, counters.getLast(), upgraded, nodes);
+            cluster.awaitLevel(level -> level == 9);
+            Stream.of(first, second).forEach(ServiceProcess::awaitReady);
+
+            // Each new node opens other files: a snapshot, only a log, and finally a snapshot with later entries.
+            // The restart of the third node makes a new node the leader.
+            List<Runnable> stages = List.of(
+                    () -> {},
+                    () -> cluster.upgrade(0, JavaProcess::stop),
+                    () -> cluster.upgrade(1, JavaProcess::kill),
+                    () -> cluster.restart(2));
+            int commits = 0;
+            for (Runnable stage : stages) {
+                stage.run();
+                assertThat(services.call(first, "/conversation", second).get()).isEqualTo(200);
+                awaitValue(counters, ++commits);
+                for (URI node : cluster.urls()) {
+                    PlainCaller caller = PlainCaller.begin(node);
+                    assertThat(caller.context()).isEmpty();
+                    assertThat(caller.commit(0).status()).isIn(400, 503);
+                    assertThat(caller.decide("abort", "").status()).isEqualTo(200);
+                }
+                cluster.awaitLevel(level -> level == 9);
+            }
+            assertThat(List.of(cluster.hasSnapshot(0), cluster.hasSnapshot(1), cluster.hasSnapshot(2)))
+                    .containsExactly(true, false, true);
+            PlainCaller begunEarlier = PlainCaller.begin(cluster.urls().getLast(), "{\"timeout\": \"PT10M\"}", LIMIT);
+
+            cluster.upgrade(2, JavaProcess::kill);
+            cluster.awaitLevel(level -> level >= 10);
+
+            assertThat(begunEarlier.decide("commit", "{}").status()).isEqualTo(200);
+            for (URI node : cluster.urls()) {
+                PlainCaller caller = PlainCaller.begin(node);
+                assertThat(List.of(
+                                caller.call(first.url() + "/increment"),
+                                caller.call(second.url() + "/increment"),
+                                caller.commit(2)))
+                        .allSatisfy(response -> assertThat(response.status())
+                                .as(response.body())
+                                .isEqualTo(200));
+                awaitValue(counters, ++commits);
+                int expected = commits;
+                await().atMost(LIMIT).untilAsserted(() -> assertThat(
+                                SharedServers.statuses(node, counters.getLast().participant()))
+                        .hasSize(expected)
+                        .containsOnly("committed"));
+            }
+        }
+    }
+
     private static void assertBothStartersWork(String version, URI coordinator, String prefix) throws Exception {
         try (CounterServices released = new CounterServices(Release.of(version));
                 CounterServices current = new CounterServices()) {
@@ -194,7 +264,7 @@ class ReleasedVersionsIT {
         Map<String, String> settings = new LinkedHashMap<>(extra);
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", String.valueOf(port));
-        settings.put("concordat.coordinator.urls", coordinator.toString());
+        settings.putIfAbsent("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.recovery.grace", "5m");
         settings.put("logging.level.dev.concordat.participant.internal.coordinator.cluster", "info");
         return services.start(counter, URI.create("http://127.0.0.1:" + port), settings);
