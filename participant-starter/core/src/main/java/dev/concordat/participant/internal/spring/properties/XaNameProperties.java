@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.spring.properties;
 
-import org.springframework.core.env.Environment;
 import dev.concordat.participant.internal.spring.settings.Defaults;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.Environment;
 
 /**
  * The names of new branches in MySQL and MariaDB. Branches of every form are found and finished, whatever is set here.

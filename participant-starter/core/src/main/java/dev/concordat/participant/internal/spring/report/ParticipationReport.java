@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.spring.report;
 
-import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
+import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.internal.BuildVersion;
