@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -59,8 +58,9 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     void forceInstalled() throws IOException {
         // The inherited getter for the directory returns null.
         Path directory = Objects.requireNonNull(getSnapshotFile(0, 0).toPath().getParent());
-        try (Stream<Path> installed = Files.list(directory)) {
-            for (Path file : installed.filter(Files::isRegularFile).toList()) {
+        // Only the snapshots: the receiver may be deleting the staged members at the same time.
+        try (var installed = Files.newDirectoryStream(directory, "snapshot.*")) {
+            for (Path file : installed) {
                 DurableFiles.force(file);
             }
         }
