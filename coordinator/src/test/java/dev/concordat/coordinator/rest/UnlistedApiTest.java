@@ -42,9 +42,10 @@ class UnlistedApiTest {
     }
 
     private static void inquire(RunningNode node, String id, String branch) {
-        String body = "{\"inquiries\":[{\"transaction\":\"%s\",\"branch\":\"%s\",\"participant\":\"bank\"}]}";
+        String body = "{\"inquiries\":[{\"transaction\":\"%s\",\"branch\":\"%s\",\"participant\":\"bank\"}]}"
+                .formatted(id, branch);
 
-        assertThat(node.post("/v1/outcomes", body.formatted(id, branch)).json().findValuesAsString("outcome"))
+        assertThat(node.post("/v1/outcomes", body).json().findValuesAsString("outcome"))
                 .containsExactly("abort");
     }
 

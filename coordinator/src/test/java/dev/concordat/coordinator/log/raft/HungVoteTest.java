@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +36,9 @@ class HungVoteTest {
         try (InProcessCluster cluster = new InProcessCluster(directory, 1)) {
             RaftServer.Division node = start(cluster);
             NodeVitals vitals = cluster.vitals(cluster.leader());
-            node.getStateMachine().pause();
+            CoordinatorStateMachine machine = (CoordinatorStateMachine) node.getStateMachine();
+            machine.pause();
+            machine.getLifeCycle().transition(LifeCycle.State.STARTING);
             awaitSample(vitals);
 
             synchronized (node) {
