@@ -23,7 +23,6 @@ final class PlainPurchasing {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration BACK_OFF = Duration.ofMillis(200);
-    private static final Predicate<Response> FINAL = response -> response.status() < 500;
 
     private final AtomicInteger requests = new AtomicInteger();
     private final Shop shop;
@@ -46,14 +45,18 @@ final class PlainPurchasing {
             betweenParts.run();
             calls += call(caller, purchase.secondCalls(), purchase.id(), Purchase.SECOND_PART);
         } catch (CompletionException | IllegalStateException failure) {
-            atAnyNode(node -> caller.at(node).decide("abort", ""), FINAL);
+            atAnyNode(node -> caller.at(node).decide("abort", ""), PlainPurchasing::isFinal);
             return ShopController.ABORTED + failure;
         }
         // Responds before phase two, so that a fault can follow the response.
         String commit = "{\"calls\": " + calls + ", \"await\": \"decision\"}";
-        return atAnyNode(node -> caller.at(node).decide("commit", commit), FINAL)
+        return atAnyNode(node -> caller.at(node).decide("commit", commit), PlainPurchasing::isFinal)
                 .map(PlainPurchasing::describe)
                 .orElse(ShopController.UNKNOWN + "no coordinator responded");
+    }
+
+    private static boolean isFinal(Response response) {
+        return response.status() < 500;
     }
 
     /** Calls the order service and the URLs, and returns the number of calls. It repeats a call once after a server error. */
@@ -63,7 +66,7 @@ final class PlainPurchasing {
         for (String service : services) {
             String url = service + "/entries/" + purchase + "/" + part;
             Response first = caller.put(url);
-            Response response = FINAL.test(first) ? first : caller.put(url);
+            Response response = isFinal(first) ? first : caller.put(url);
             if (response.status() != 200) {
                 throw new IllegalStateException(url + " returned " + response);
             }

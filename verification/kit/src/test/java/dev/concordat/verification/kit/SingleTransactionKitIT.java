@@ -1,5 +1,6 @@
 package dev.concordat.verification.kit;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -157,17 +158,19 @@ class SingleTransactionKitIT {
 
     @Test
     void aPlainRestCallerCommitsItsCalls(@Autowired WebApplicationContext context) throws Exception {
+        FilterRegistrationBean<?> filter =
+                context.getBean("concordatBranchContextFilter", FilterRegistrationBean.class);
         MockMvc mvc = MockMvcBuilders.webAppContextSetup(context)
-                .addFilters(context.getBean("concordatBranchContextFilter", FilterRegistrationBean.class)
-                        .getFilter())
+                .addFilters(requireNonNull(filter.getFilter()))
                 .build();
         RestClient coordinator =
                 RestClient.create(concordat.connectionDetails().getUrls().getFirst());
-        Map<?, ?> begun = coordinator.post().uri("/v1/transactions").retrieve().body(Map.class);
+        Map<?, ?> begun = coordinator.post().uri("/v1/transactions").retrieve().requiredBody(Map.class);
+        Object ticket = requireNonNull(begun.get("context"));
 
-        mvc.perform(post("/count/a").header("Concordat-Transaction", begun.get("context")))
+        mvc.perform(post("/count/a").header("Concordat-Transaction", ticket))
                 .andExpect(content().string("1"));
-        mvc.perform(post("/count/b").header("Concordat-Transaction", begun.get("context")))
+        mvc.perform(post("/count/b").header("Concordat-Transaction", ticket))
                 .andExpect(content().string("2"));
         assertThat(counter.items()).isEmpty();
         coordinator
