@@ -78,6 +78,7 @@ class WatchdogTest {
         @Override
         public void collect() {
             try {
+                // A collection that hangs until the watchdog is closed.
                 Thread.sleep(Long.MAX_VALUE);
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
