@@ -88,7 +88,7 @@
     <simulation.seeds>100</simulation.seeds>
     <!-- Empty for each fuzz test's own number. -->
     <fuzz.inputs>300</fuzz.inputs>
-    <!-- Whether the sample and the bookshop's coordinator start without the AOT caches of a training run. -->
+    <!-- Whether the sample and the coordinator of verification/apps start without the AOT caches of a training run. -->
     <training.skip>true</training.skip>
     <!-- Profiles that are run with -q set this to false, which prints each module's name. -->
     <progress.skip>true</progress.skip>
@@ -773,7 +773,7 @@
     </profile>
     <!-- mvn -Prandomized -pl coordinator,docs/spec -am test: only the simulation, the full model and the fuzzing, for any
          length of time;
-         mvn -Prandomized -Dskip.unit.tests -pl verification/bookshop -am verify: the atomicity probe, and startups during
+         mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify: the atomicity probe, and startups during
          which the coordinators are unreachable for half a minute;
          mvn -Prandomized -Dskip.unit.tests -Dit.test=HistoryLoadIT -pl coordinator -am verify: the history under load. -->
     <profile>

@@ -41,20 +41,22 @@
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
         <module>stack</module>
-        <!-- The longest module starts first. -->
-        <module>bookshop</module>
-        <module>e2e</module>
-        <module>kit</module>
-        <module>outbox</module>
-        <module>pools</module>
-        <module>libraries</module>
-        <module>services</module>
+        <module>apps</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>
-        <module>discovery</module>
+        <!-- The longest modules come first. -->
+        <module>faults</module>
+        <module>features</module>
         <module>chaos</module>
+        <module>services</module>
+        <module>messaging</module>
+        <module>e2e</module>
+        <module>pools</module>
+        <module>libraries</module>
         <module>soak</module>
+        <module>discovery</module>
+        <module>kit</module>
       </modules>
     </profile>
     <profile>

@@ -249,7 +249,7 @@
           </statelessTestsetInfoReporter>
         </configuration>
       </plugin>
-      <!-- For BootLinesIT of the bookshop. -->
+      <!-- For BootLinesIT in the module features. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -1,0 +1,131 @@
+package dev.concordat.verification.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.concordat.verification.support.ProcessReaper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import org.springframework.core.io.FileSystemResource;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
+
+/**
+ * The jars of a released version, built from the Git history of this repository. They are kept in {@code target/release-jars}, so
+ * each version is built once.
+ */
+public record Release(Path directory) {
+
+    private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
+    private static final Path LOG = Path.of("target/site-logs/release-build.log");
+    private static final long LIMIT_MINUTES = 20;
+
+    private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
+    private static final List<String> STARTER = List.of(
+            "participant-starter/target/concordat-spring-boot-starter.jar",
+            "participant-starter/core/target/concordat-participant-core.jar",
+            "protocol/target/concordat-protocol.jar",
+            "db-migrations/target/concordat-db-migrations.jar");
+
+    /** Builds a release, such as 0.4, or a commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
+    public static Release of(String version) throws IOException, InterruptedException {
+        String commit =
+                load(REPOSITORY.resolve("verification/releases.properties")).getProperty(version, version);
+        Release release = new Release(Path.of("target/release-jars", commit).toAbsolutePath());
+        if (!Files.exists(release.directory)) {
+            release.build(commit);
+        }
+        return release;
+    }
+
+    public Path coordinator() {
+        return kept(COORDINATOR);
+    }
+
+    /** The starter and the modules that it depends on. */
+    public List<Path> starter() {
+        return STARTER.stream().map(this::kept).filter(Files::exists).toList();
+    }
+
+    /** Whether a service with a released starter also uses this entry of the tests' class path. */
+    public static boolean isShared(Path entry) {
+        String name = String.valueOf(entry.getFileName());
+        return entry.endsWith("test-classes")
+                || entry.endsWith("apps/target/classes")
+                || name.startsWith("concordat-verification-apps")
+                || (Files.isRegularFile(entry) && !name.startsWith("concordat-"));
+    }
+
+    private Path kept(String jar) {
+        return directory.resolve(Path.of(jar).getFileName());
+    }
+
+    private void build(String commit) throws IOException, InterruptedException {
+        Files.createDirectories(LOG.getParent());
+        Path source = Files.createTempDirectory("concordat-release-");
+        String archive = source.resolve("source.tar").toString();
+        try (ProcessReaper leash = ProcessReaper.start(source)) {
+            assumeTrue(
+                    Files.exists(REPOSITORY.resolve(".git"))
+                            && run(REPOSITORY, List.of("git", "archive", "-o", archive, commit), leash),
+                    "Release " + commit + " is not in the Git history; test it in a full clone");
+            assertThat(run(source, List.of("tar", "-xf", archive), leash) && run(source, maven(), leash))
+                    .as("release %s was built; see %s", commit, LOG)
+                    .isTrue();
+            Release draft =
+                    new Release(Files.createTempDirectory(Files.createDirectories(directory.getParent()), "draft-"));
+            Files.copy(source.resolve(COORDINATOR), draft.coordinator());
+            String version = load(source.resolve("protocol/target/maven-archiver/pom.properties"))
+                    .getProperty("version");
+            for (String jar : STARTER) {
+                Path built = source.resolve(jar.replace(".jar", "-" + version + ".jar"));
+                // The first releases have no separate core.
+                if (Files.exists(built)) {
+                    Files.copy(built, draft.kept(jar));
+                }
+            }
+            Files.move(draft.directory, directory);
+        }
+    }
+
+    private static Properties load(Path file) throws IOException {
+        return PropertiesLoaderUtils.loadProperties(new FileSystemResource(file));
+    }
+
+    /** Returns the build command, which skips the tests and static checks that the release has already passed. */
+    private static List<String> maven() {
+        String home = System.getProperty("maven.home");
+        List<String> command = new ArrayList<>(List.of(
+                home == null ? "mvn" : home + "/bin/mvn",
+                "--batch-mode",
+                "--no-transfer-progress",
+                "--projects=coordinator,participant-starter",
+                "--also-make",
+                "-Dmaven.test.skip",
+                "-Dspotless.check.skip",
+                "-Derror-prone.checks=-XepDisableAllChecks",
+                "package"));
+        String repository = System.getProperty("maven.repo.local");
+        if (repository != null) {
+            command.add("-Dmaven.repo.local=" + repository);
+        }
+        return command;
+    }
+
+    private static boolean run(Path directory, List<String> command, ProcessReaper leash)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(LOG.toFile()));
+        // Set by the Maven that runs this test, and would point the other one at this checkout.
+        builder.environment().keySet().removeAll(List.of("MAVEN_PROJECTBASEDIR", "MAVEN_CMD_LINE_ARGS"));
+        Process process = builder.start();
+        leash.register(process);
+        return process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
+    }
+}

@@ -1,6 +1,0 @@
-package dev.concordat.verification.clinic;
-
-import org.springframework.data.jpa.repository.JpaRepository;
-
-/** The JPA repository of owners. */
-public interface OwnerRepository extends JpaRepository<Owner, Long> {}

@@ -1,8 +1,0 @@
-/**
- * A clinic, written as an ordinary Spring application, and its tests. Its calls depend on the writes of earlier calls
- * in the same transaction.
- */
-@NullMarked
-package dev.concordat.verification.clinic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests TCC branches and independent transactions with entities, tenants and several databases. */
-@NullMarked
-package dev.concordat.verification.tcc;
-
-import org.jspecify.annotations.NullMarked;

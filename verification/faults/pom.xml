@@ -1,0 +1,53 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.concordat</groupId>
+    <artifactId>concordat-verification</artifactId>
+    <version>0.7.0</version>
+  </parent>
+  <artifactId>concordat-verification-faults</artifactId>
+  <name>Concordat :: verification :: faults</name>
+  <description>Tests of services under process, database and proxy faults, incidents and upgrades</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-apps</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The JVM reads the name of the hosts file once, so it has to be on the command line. -->
+          <argLine>${test.jvm} ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/../apps/src/main/resources/hosts"</argLine>
+          <systemPropertyVariables>
+            <maven.home>${maven.home}</maven.home>
+            <maven.repo.local>${settings.localRepository}</maven.repo.local>
+            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
+            <training.skip>${training.skip}</training.skip>
+            <crash.ways>${crash.ways}</crash.ways>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- A named test may restart many coordinators. -->
+    <profile>
+      <id>named</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <training.skip>false</training.skip>
+      </properties>
+    </profile>
+  </profiles>
+</project>

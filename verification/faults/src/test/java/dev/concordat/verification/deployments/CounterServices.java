@@ -1,0 +1,113 @@
+package dev.concordat.verification.deployments;
+
+import dev.concordat.verification.site.Release;
+import dev.concordat.verification.site.SecurityConfiguration;
+import dev.concordat.verification.site.ServiceJar;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.ProcessReaper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Starts and calls processes of {@link CounterApplication}. Closing kills those that still run. */
+final class CounterServices implements AutoCloseable {
+
+    /** Libraries of the bookshop that would only slow the start down. */
+    private static final Pattern UNUSED = Pattern.compile(
+            "hibernate|jpa|jakarta.persistence|-data-|-orm|spring-cloud|feign|(?<!grpc-)netty|reactor|webflux|webclient|codec|aspect");
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Path directory = temporaryDirectory();
+    private final ProcessReaper leash = ProcessReaper.start(directory);
+    private final Path jar;
+
+    /** Uses the starter of this build. */
+    CounterServices() {
+        this(CounterApplication.class);
+    }
+
+    private CounterServices(Class<?> application) {
+        this.jar = ServiceJar.of(application, classPath().toList(), directory);
+    }
+
+    /** Runs another application with the starter of this build. */
+    static CounterServices of(Class<?> application) {
+        return new CounterServices(application);
+    }
+
+    /** Uses the starter of a release. */
+    CounterServices(Release release) {
+        List<Path> entries = new ArrayList<>(release.starter());
+        classPath().filter(Release::isShared).forEach(entries::add);
+        this.jar = ServiceJar.of(CounterApplication.class, entries, directory);
+    }
+
+    /**
+     * Starts an instance without waiting.
+     *
+     * @param extra properties, which override the defaults
+     */
+    JavaProcess start(CounterDatabase counter, URI url, Map<String, String> extra) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("spring.application.name", counter.participant());
+        settings.put("spring.datasource.url", counter.database().url());
+        settings.put("spring.datasource.username", counter.database().user());
+        settings.put("spring.datasource.password", counter.database().password());
+        settings.put(
+                "concordat.coordinator.urls",
+                SharedServers.shared().coordinator().toString());
+        settings.putAll(extra);
+        return ServiceProcess.start(counter.participant(), jar, List.of(), settings, url, leash);
+    }
+
+    /** Calls a method of {@code Increments} at the initiator; the result is the HTTP status. */
+    CompletableFuture<Integer> call(JavaProcess initiator, String path, JavaProcess... callees) {
+        return call(initiator, path, Stream.of(callees).map(JavaProcess::url).toList());
+    }
+
+    CompletableFuture<Integer> call(JavaProcess initiator, String path, List<URI> callees) {
+        String body = JsonMapper.shared().writeValueAsString(callees);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(initiator.url() + path))
+                .timeout(ServiceProcess.LIMIT)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+        SecurityConfiguration.CREDENTIALS.forEach(request::header);
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
+                .thenApply(HttpResponse::statusCode);
+    }
+
+    @Override
+    public void close() {
+        leash.close();
+        http.shutdownNow();
+    }
+
+    private static Stream<Path> classPath() {
+        return ServiceJar.classPath().stream().filter(entry -> !UNUSED.matcher(String.valueOf(entry.getFileName()))
+                .find());
+    }
+
+    private static Path temporaryDirectory() {
+        try {
+            return Files.createTempDirectory("concordat-counter-");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package dev.concordat.verification.incidents;
+
+import static dev.concordat.verification.incidents.ScriptServices.call;
+import static dev.concordat.verification.incidents.ScriptServices.isLocked;
+import static dev.concordat.verification.site.ServiceProcess.LIMIT;
+
+import dev.concordat.verification.faults.Fault;
+import dev.concordat.verification.site.Release;
+import dev.concordat.verification.support.ClosedPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs everyday incidents under five orders a second, and prints how many of those failed or were late. Three sites have each
+ * incident at the same time, so that they share the machine's noise. See docs/operating/capacity.md.
+ */
+class IncidentBenchmark {
+
+    private static final Map<String, String> DEFAULTS = Map.of("spring.http.clients.read-timeout", "20s");
+    private static final Map<String, String> RECOMMENDED = Map.of(
+            "concordat.timeout",
+            "10s",
+            "spring.http.clients.read-timeout",
+            "5s",
+            "concordat.participant.lock-timeout",
+            "2s");
+
+    /** The connection pools on the server, plus two. */
+    private static final int MINIMUM_SLOTS = 42;
+
+    private final List<IncidentSite> sites = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void stop() {
+        sites.forEach(IncidentSite::close);
+        threads.shutdownNow();
+    }
+
+    @Test
+    void incidents() throws IOException, InterruptedException {
+        sites.add(new IncidentSite(Release.of("0.6"), MINIMUM_SLOTS, DEFAULTS));
+        sites.add(new IncidentSite(null, MINIMUM_SLOTS, DEFAULTS));
+        sites.add(new IncidentSite(null, 200, RECOMMENDED));
+        warmUp(400);
+
+        System.out.println(
+                "| failed / late / sent | 0.6.0 | this version | with the recommended values |\n|---|---|---|---|");
+        measure("no incident", site -> after(10, orders(site)));
+        measure(
+                "a method waits 5 s for a third party, 2.5 times a second",
+                site -> beside(site, 20, new SteadyLoad(2.5, () -> site.order("slow", "sleep 5000"))));
+        measure(
+                "a hot row is held for 300 ms, four times a second",
+                site -> beside(
+                        site, 20, new SteadyLoad(4, () -> site.order("hot", call(site.stockUrl, 1), "sleep 300"))));
+        measure("64 orders arrive at once", IncidentBenchmark::burst);
+        measure("the coordinator pauses for 6 s, at twice the load", IncidentBenchmark::pauseCoordinator);
+        measure("a stock instance is frozen, and leaves nginx after 3 s", IncidentBenchmark::freezeStock);
+        measure("an initiator is killed, and one order a second wants its row", IncidentBenchmark::killInitiator);
+        measure("a stock instance gets SIGTERM", site -> deploy(site, false));
+        measure("the same, 3 s after it has left nginx", site -> deploy(site, true));
+        sites.forEach(site -> site.replaceStocks(Map.of("concordat.participant.url", ClosedPort.URL)));
+        measure("the stock instances cannot reach each other", IncidentBenchmark::separateStocks);
+    }
+
+    private void measure(String incident, Function<IncidentSite, String> run) {
+        warmUp(15);
+        System.out.println("| " + incident + " | " + String.join(" | ", atEachSite(run)) + " |");
+        sites.forEach(IncidentSite::assertAtomic);
+    }
+
+    private void warmUp(int orders) {
+        atEachSite(site -> {
+            site.repair();
+            return Stream.generate(() -> site.order("order").join())
+                    .limit(orders)
+                    .toList();
+        });
+    }
+
+    private <T> List<T> atEachSite(Function<IncidentSite, T> action) {
+        List<CompletableFuture<T>> running = sites.stream()
+                .map(site -> CompletableFuture.supplyAsync(() -> action.apply(site), threads))
+                .toList();
+        return running.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** Needs the most slots for prepared transactions. Such orders queue, so only failures count. */
+    private static String burst(IncidentSite site) {
+        List<CompletableFuture<String>> orders =
+                Stream.generate(() -> site.order("order")).limit(64).toList();
+        return orders.stream()
+                        .filter(order -> !order.join().equals(ScriptApplication.COMMITTED))
+                        .count() + " / – / " + orders.size();
+    }
+
+    private static String pauseCoordinator(IncidentSite site) {
+        SteadyLoad load = new SteadyLoad(10, () -> site.order("order"));
+        Fault.whileFrozen(site.coordinator, () -> sleep(6));
+        return load.finish();
+    }
+
+    private static String freezeStock(IncidentSite site) {
+        hold(site, 2);
+        SteadyLoad load = orders(site);
+        AtomicInteger locked = new AtomicInteger();
+        Fault.whileFrozen(site.stocks.getFirst(), () -> {
+            site.services.resume(site.orders.getFirst(), 1);
+            for (int second = 1; second <= 40; second++) {
+                sleep(1);
+                locked.addAndGet(isLocked(site.stockRows, 2) ? 1 : 0);
+                if (second == 3) {
+                    site.balance(List.of(site.stocks.getLast()));
+                }
+            }
+            load.stop();
+        });
+        return load.finish() + ", locked for " + locked + " of 40 s";
+    }
+
+    private static String killInitiator(IncidentSite site) {
+        hold(site, 3);
+        site.orders.getFirst().kill();
+        return beside(site, 35, new SteadyLoad(1, () -> site.order("popular", call(site.stockUrl, 3))));
+    }
+
+    private static String deploy(IncidentSite site, boolean leavesFirst) {
+        SteadyLoad load = orders(site);
+        if (leavesFirst) {
+            site.balance(List.of(site.stocks.getLast()));
+        }
+        sleep(3);
+        // The instance drains while it holds a transaction.
+        hold(site, 4);
+        site.stocks.getFirst().terminate();
+        sleep(2);
+        site.services.resume(site.orders.getFirst(), 1);
+        String result = after(5, load);
+        site.stocks.getFirst().awaitExit(LIMIT);
+        return result;
+    }
+
+    private static String separateStocks(IncidentSite site) {
+        String result = after(15, orders(site));
+        String health =
+                site.services.post(site.stocks.getFirst().url(), "/health", "").join();
+        return result + (health.contains("unreachableInstances") ? ", reported" : ", not reported");
+    }
+
+    /** Locks a row at the first stock instance, for a transaction that pauses at the first order instance. */
+    private static void hold(IncidentSite site, int row) {
+        var unused = site.services.run(
+                site.orders.getFirst(), "victim", call(site.stocks.getFirst().url(), row), "pause");
+        site.services.awaitPaused(site.orders.getFirst(), 1);
+    }
+
+    private static SteadyLoad orders(IncidentSite site) {
+        return new SteadyLoad(5, () -> site.order("order"));
+    }
+
+    private static String beside(IncidentSite site, int seconds, SteadyLoad cause) {
+        SteadyLoad load = orders(site);
+        sleep(seconds);
+        load.stop();
+        cause.finish();
+        return load.finish();
+    }
+
+    private static String after(int seconds, SteadyLoad load) {
+        sleep(seconds);
+        return load.finish();
+    }
+
+    /** Sets the duration of an incident or a measurement. No assertion depends on it. */
+    private static void sleep(int seconds) {
+        try {
+            Thread.sleep(Duration.ofSeconds(seconds));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}

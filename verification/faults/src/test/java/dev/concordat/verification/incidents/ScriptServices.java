@@ -1,0 +1,136 @@
+package dev.concordat.verification.incidents;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.site.Release;
+import dev.concordat.verification.site.ServiceJar;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessReaper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and calls processes of {@link ScriptApplication}, with the README's settings and default pools. Closing kills them. */
+final class ScriptServices implements AutoCloseable {
+
+    static final int ROWS = 2_000;
+    static final String SECRET = UUID.randomUUID().toString();
+
+    /** Libraries of the bookshop that would only slow the start down. */
+    private static final Pattern UNUSED = Pattern.compile(
+            "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|artemis|grpc|eclipse|hibernate|jpa|jakarta.persistence|-orm");
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Path directory = Files.createTempDirectory("concordat-scripts-");
+    private final ProcessReaper reaper = ProcessReaper.start(directory);
+    private final Path jar;
+    private final URI coordinator;
+
+    /** {@code release} is null for the starter of this build. */
+    ScriptServices(@Nullable Release release, URI coordinator) throws IOException {
+        List<Path> entries = new ArrayList<>(release == null ? List.of() : release.starter());
+        ServiceJar.classPath().stream()
+                .filter(entry ->
+                        !UNUSED.matcher(String.valueOf(entry.getFileName())).find())
+                .filter(entry -> release == null || Release.isShared(entry))
+                .forEach(entries::add);
+        this.jar = ServiceJar.of(ScriptApplication.class, entries, directory);
+        this.coordinator = coordinator;
+    }
+
+    static Database withItems(Database database) {
+        SharedServers.execute(
+                database,
+                "create table item (id integer primary key, n integer not null)",
+                IntStream.range(0, ROWS)
+                        .mapToObj(id -> "(" + id + ", 0)")
+                        .collect(Collectors.joining(", ", "insert into item values ", "")));
+        return database;
+    }
+
+    static int writes(Database database, int row) {
+        return Integer.parseInt(SharedServers.query(database, "select n from item where id = " + row)
+                .getFirst());
+    }
+
+    static boolean isLocked(Database database, int row) {
+        return SharedServers.query(database, "select n from item where id = " + row + " for update skip locked")
+                .isEmpty();
+    }
+
+    /** Returns the step that writes a row in another service. */
+    static String call(URI service, int row) {
+        return "call " + service + "/rows/" + row;
+    }
+
+    /** Starts an instance of the service that is named after the database, without waiting. */
+    JavaProcess start(Database database, Map<String, String> extra) {
+        int port = Ports.free();
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("server.address", "127.0.0.1");
+        settings.put("server.port", String.valueOf(port));
+        settings.put("spring.application.name", database.name().replace('_', '-'));
+        settings.put("spring.datasource.url", database.url());
+        settings.put("spring.datasource.username", database.user());
+        settings.put("spring.datasource.password", database.password());
+        settings.put("concordat.coordinator.urls", coordinator.toString());
+        settings.put("concordat.propagation.hosts", "127.0.0.1");
+        settings.put("concordat.single-transaction", "true");
+        settings.put("concordat.strict", "true");
+        settings.put("concordat.propagation.secrets", SECRET);
+        settings.putAll(extra);
+        return ServiceProcess.start(
+                database.name() + "-" + port, jar, List.of(), settings, URI.create("http://127.0.0.1:" + port), reaper);
+    }
+
+    CompletableFuture<String> run(JavaProcess initiator, String method, String... steps) {
+        return post(initiator.url(), "/run/" + method, String.join("\n", steps));
+    }
+
+    void awaitPaused(JavaProcess initiator, int count) {
+        await().atMost(ServiceProcess.LIMIT)
+                .until(() -> post(initiator.url(), "/paused", "").join().equals(String.valueOf(count)));
+    }
+
+    void resume(JavaProcess initiator, int count) {
+        post(initiator.url(), "/resume/" + count, "").join();
+    }
+
+    /** Returns the body of the response, or the failure. */
+    CompletableFuture<String> post(URI service, String path, String body) {
+        return send(HttpRequest.newBuilder(service.resolve(path))
+                .header("Content-Type", "text/plain")
+                .POST(HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    CompletableFuture<String> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.timeout(ServiceProcess.LIMIT).build(), HttpResponse.BodyHandlers.ofString())
+                .thenApply(HttpResponse::body)
+                .exceptionally(Throwable::toString);
+    }
+
+    @Override
+    public void close() {
+        reaper.close();
+        http.shutdownNow();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.concordat.verification.incidents;
+
+import static dev.concordat.verification.incidents.ScriptApplication.COMMITTED;
+import static dev.concordat.verification.incidents.ScriptServices.call;
+import static dev.concordat.verification.incidents.ScriptServices.isLocked;
+import static dev.concordat.verification.incidents.ScriptServices.withItems;
+import static dev.concordat.verification.incidents.ScriptServices.writes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.site.Release;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which callers can put a request into a transaction, also during an upgrade from 0.6. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SignedCallsIT {
+
+    private final SharedServers servers = SharedServers.shared();
+    private final ScriptServices services = new ScriptServices(null, servers.coordinator());
+    private final Database orderRows = withItems(servers.createDatabase("signed_orders"));
+    private final Database stockRows = withItems(servers.createDatabase("signed_stock"));
+    private final JavaProcess orders = services.start(
+            orderRows, Map.of("concordat.propagation.accept-unsigned", "true", "concordat.strict", "false"));
+    private final JavaProcess stock = services.start(stockRows, Map.of());
+
+    SignedCallsIT() throws IOException {}
+
+    @BeforeAll
+    void start() {
+        Stream.of(orders, stock).forEach(ServiceProcess::awaitReady);
+    }
+
+    @AfterAll
+    void stop() {
+        services.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "timeout=60000",
+                "saga-timeout=60000",
+                "timeout=60000;prepare=on-request;held-by=\"signed-stock/other\""
+            })
+    void handWrittenContextIsRefusedAndLocksNothing(String parameters) {
+        assertThat(write(stock, 1, TransactionHeader.NAME, context(Duration.ZERO, parameters)))
+                .contains("invalid-signature", "403");
+        assertThat(isLocked(stockRows, 1)).isFalse();
+        assertThat(writes(stockRows, 1)).isZero();
+    }
+
+    @Test
+    void requestWithoutAContextIsUnaffected() {
+        assertThat(write(stock, 2, "Accept", "*/*")).isEmpty();
+        assertThat(writes(stockRows, 2)).isOne();
+    }
+
+    @Test
+    void idOverAnHourAheadIsRefusedWhereUnsignedCallsAreAccepted() {
+        assertThat(write(orders, 3, TransactionHeader.NAME, context(Duration.ofMinutes(70), "timeout=60000")))
+                .contains("id-from-the-future");
+        assertThat(isLocked(orderRows, 3)).isFalse();
+    }
+
+    @Test
+    void unlistedHostGetsNoSignatureAndTheCallerIsToldToListIt() {
+        assertThat(services.run(
+                                orders,
+                                "read",
+                                "try http://localhost:" + stock.url().getPort() + "/paused")
+                        .join())
+                .contains("unlisted-host", "has no signature", "concordat.propagation.hosts");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void releasedStarterAcceptsSignedCallsAndItsOwnNeedTheTransitionalSetting() throws Exception {
+        try (ScriptServices released = new ScriptServices(Release.of("0.6"), servers.coordinator())) {
+            Database olderRows = withItems(servers.createDatabase("signed_older"));
+            JavaProcess older = released.start(olderRows, Map.of());
+            ServiceProcess.awaitReady(older);
+
+            assertThat(services.run(stock, "signed", "write 4", call(older.url(), 4), call(orders.url(), 4))
+                            .join())
+                    .isEqualTo(COMMITTED);
+            assertThat(services.run(older, "accepted", "write 4", call(orders.url(), 4))
+                            .join())
+                    .isEqualTo(COMMITTED);
+            assertThat(services.run(older, "refused", "write 4", "try " + stock.url() + "/rows/4")
+                            .join())
+                    .contains("invalid-signature");
+
+            assertThat(Stream.of(olderRows, orderRows, stockRows).map(rows -> writes(rows, 4)))
+                    .containsExactly(2, 2, 1);
+            assertThat(Files.readString(stock.log())).contains("Refused a call").doesNotContain(ScriptServices.SECRET);
+        }
+    }
+
+    private static String context(Duration ahead, String parameters) {
+        return "\"" + TransactionId.of(Instant.now().plus(ahead).toEpochMilli(), new byte[TransactionId.RANDOM_BYTES])
+                + "\";branch=\"1\";" + parameters;
+    }
+
+    private String write(JavaProcess service, int row, String header, String value) {
+        return services.send(HttpRequest.newBuilder(service.url().resolve("/rows/" + row))
+                        .header(header, value)
+                        .POST(HttpRequest.BodyPublishers.noBody()))
+                .join();
+    }
+}

@@ -1,0 +1,189 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.concordat</groupId>
+    <artifactId>concordat-verification</artifactId>
+    <version>0.7.0</version>
+  </parent>
+  <artifactId>concordat-verification-features</artifactId>
+  <name>Concordat :: verification :: features</name>
+  <description>Tests of the features with small applications and a real coordinator, and the atomicity probe</description>
+
+  <properties>
+    <!-- The probe: the seed of a single plan, or the number of plans and the first seed. -->
+    <probe.seed></probe.seed>
+    <probe.runs>40</probe.runs>
+    <probe.first>1</probe.first>
+    <!-- The probe with killed processes: probe.kills.runs plans, with at most one kill per probe.kills of them. -->
+    <probe.kills>4</probe.kills>
+    <probe.kills.runs>24</probe.kills.runs>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-apps</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- These write the class paths for BootLinesIT; declared only so that Maven builds them first. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-boot35</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-boot40</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-boot42</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-restclient-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>6.6.1</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the probe's mixed plans. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-outbox</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jms</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.artemis</groupId>
+      <artifactId>artemis-jakarta-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.artemis</groupId>
+      <artifactId>artemis-jakarta-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis</artifactId>
+      <version>3.5.19</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis-spring</artifactId>
+      <version>4.0.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.persistence</groupId>
+      <artifactId>org.eclipse.persistence.jpa</artifactId>
+      <version>5.0.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.retrofit2</groupId>
+      <artifactId>retrofit</artifactId>
+      <version>3.0.0</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The JVM reads the name of the hosts file once, so it has to be on the command line. -->
+          <argLine>${test.jvm} ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/../apps/src/main/resources/hosts"</argLine>
+          <systemPropertyVariables>
+            <maven.home>${maven.home}</maven.home>
+            <maven.repo.local>${settings.localRepository}</maven.repo.local>
+            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
+            <training.skip>${training.skip}</training.skip>
+            <probe.seed>${probe.seed}</probe.seed>
+            <probe.runs>${probe.runs}</probe.runs>
+            <probe.first>${probe.first}</probe.first>
+            <probe.kills>${probe.kills}</probe.kills>
+            <probe.kills.runs>${probe.kills.runs}</probe.kills.runs>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The second batch of 50 plans includes a restart. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <probe.runs>100</probe.runs>
+      </properties>
+    </profile>
+    <!-- mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify: only the probe, with thousands of plans. -->
+    <profile>
+      <id>randomized</id>
+      <properties>
+        <training.skip>false</training.skip>
+        <probe.runs>5000</probe.runs>
+        <probe.kills>20</probe.kills>
+        <probe.kills.runs>5000</probe.kills.runs>
+      </properties>
+    </profile>
+    <!-- A named test may restart many coordinators. -->
+    <profile>
+      <id>named</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <training.skip>false</training.skip>
+      </properties>
+    </profile>
+  </profiles>
+</project>

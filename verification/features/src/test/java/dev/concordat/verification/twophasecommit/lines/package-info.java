@@ -1,0 +1,5 @@
+/** Runs the cases of the bookshop inside a process of any supported Spring Boot version. */
+@NullMarked
+package dev.concordat.verification.twophasecommit.lines;
+
+import org.jspecify.annotations.NullMarked;
