@@ -22,6 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** TCC methods that log each of their effects as a row. A row in {@code fault} makes the effect of that text fail. */
 public class Seats {
 
+    @SuppressWarnings("MutablePublicArray") // Only passed as variable arguments.
     public static final String[] SCHEMA = {
         "create table effect (item varchar(100), text varchar(200))", "create table fault (text varchar(200))"
     };
