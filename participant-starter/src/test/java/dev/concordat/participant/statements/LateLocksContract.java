@@ -14,13 +14,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests the warning of a query under a lock that is newer than the query's snapshot. */
+/** Tests the warnings of a lock that is newer than a query's snapshot, or is released before the commit. */
 @ExtendWith(OutputCaptureExtension.class)
 abstract class LateLocksContract {
 
     private static final String WARNING = "snapshot that is older than its lock";
+    private static final String RELEASE_WARNING = "released before the global commit";
     private static final String READ = "select count(*) from item";
 
     private final StatementsService service;
@@ -90,6 +93,65 @@ abstract class LateLocksContract {
         });
 
         assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    void laterCallThatTakesASessionLockAndReadsWarns(CapturedOutput output) throws Exception {
+        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+            lockSession(1);
+            service.jdbc.execute(READ);
+            add(service.jdbc, "a");
+        });
+        assertThat(output).doesNotContain(WARNING);
+
+        call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+            lockSession(2);
+            service.jdbc.execute(READ);
+        });
+
+        assertThat(output).contains(WARNING);
+    }
+
+    @Test
+    void sessionLockThatIsReleasedBeforeTheCommitWarnsOnce(CapturedOutput output) throws Exception {
+        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        for (String item : new String[] {"a", "b"}) {
+            call(caller, TransactionDefinition.ISOLATION_READ_COMMITTED, () -> {
+                lockSession(3);
+                add(service.jdbc, item);
+                service.jdbc.execute(unlockSql(3));
+            });
+        }
+
+        assertThat(output.getAll())
+                .containsOnlyOnce(RELEASE_WARNING)
+                .contains("AFTER_COMPLETION", "at=" + LateLocksContract.class.getName());
+    }
+
+    @Test
+    void sessionLockThatIsReleasedAfterTheCommitIsNotWarnedOf(CapturedOutput output) throws Exception {
+        service.global(() -> service.local.executeWithoutResult(status -> {
+            lockSession(4);
+            add(service.jdbc, "a");
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    service.jdbc.execute(unlockSql(4));
+                }
+            });
+        }));
+
+        assertThat(output).doesNotContain(RELEASE_WARNING);
+    }
+
+    private void lockSession(int key) {
+        service.jdbc.execute(
+                (service.postgres ? "select pg_advisory_lock(%d)" : "select get_lock('%d', 5)").formatted(key));
+    }
+
+    private String unlockSql(int key) {
+        return (service.postgres ? "select pg_advisory_unlock(%d)" : "select release_lock('%d')").formatted(key);
     }
 
     private void call(Caller caller, int isolation, Runnable work) throws Exception {

@@ -48,7 +48,7 @@ public final class BranchEnlistment {
     private final IndependentPackages independentPackages;
     private final Dialects dialects = new Dialects();
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
-    private final LateLockWarning lateLocks = new LateLockWarning();
+    private final LockWarnings lockWarnings = new LockWarnings();
     private boolean beginsHeld = true;
     private volatile boolean schemaPrecedesScope;
 
@@ -87,8 +87,8 @@ public final class BranchEnlistment {
                 .map(database -> database.resource().held());
     }
 
-    LateLockWarning lateLocks() {
-        return lateLocks;
+    LockWarnings lockWarnings() {
+        return lockWarnings;
     }
 
     ReadConflicts readConflicts() {

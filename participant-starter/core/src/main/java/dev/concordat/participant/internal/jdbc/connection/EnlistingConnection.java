@@ -52,7 +52,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
         this.interceptor =
-                new StatementInterceptor(transaction, guard, unenlisted, router, target, enlistment.lateLocks());
+                new StatementInterceptor(transaction, guard, unenlisted, router, target, enlistment.lockWarnings());
     }
 
     private boolean isEnlisted() {

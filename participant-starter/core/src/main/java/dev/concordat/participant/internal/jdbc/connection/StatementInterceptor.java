@@ -22,7 +22,7 @@ final class StatementInterceptor {
     private final UnenlistedWork unenlisted;
     private final StatementRouter router;
     private final TargetConnection target;
-    private final LateLockWarning lateLocks;
+    private final LockWarnings lockWarnings;
     private @Nullable String lastSql;
 
     StatementInterceptor(
@@ -31,8 +31,8 @@ final class StatementInterceptor {
             UnenlistedWork unenlisted,
             StatementRouter router,
             TargetConnection target,
-            LateLockWarning lateLocks) {
-        this.lateLocks = lateLocks;
+            LockWarnings lockWarnings) {
+        this.lockWarnings = lockWarnings;
         this.router = router;
         this.target = target;
         this.transaction = transaction;
@@ -98,8 +98,11 @@ final class StatementInterceptor {
         if (lastSql != null) {
             target.locks().beforeStatement(lastSql, branch != null);
         }
+        if (lastSql != null && scope.isPresent() && !transaction.isIndependent()) {
+            lockWarnings.checkRelease(scope.get(), driver.rules().traits(lastSql));
+        }
         if (lastSql != null && branch != null) {
-            lateLocks.beforeStatement(branch, driver.rules().traits(lastSql), guard.connection());
+            lockWarnings.checkSnapshot(branch, driver.rules().traits(lastSql), guard.connection());
         }
         if (branch != null) {
             branch.beforeStatement(statement);

@@ -27,6 +27,12 @@ public interface SqlTraits {
     /** Whether it fixes the snapshot of a transaction at {@code REPEATABLE READ} that has none yet. */
     boolean takesSnapshot();
 
+    /** Whether its own text takes a lock that belongs to the session. */
+    boolean takesSessionLock();
+
+    /** Whether its own text releases such a lock. */
+    boolean releasesSessionLock();
+
     /** Whether it only adds rows, which neither overwrites a change nor outdates a loaded entity. */
     boolean onlyInserts();
 }

@@ -28,6 +28,7 @@ record MySqlTraits(
         boolean takesSnapshot,
         boolean hasLastingEffect,
         boolean takesSessionLock,
+        boolean releasesSessionLock,
         boolean runsProgram,
         boolean mayEndReadOnly,
         boolean precedesTransaction,
@@ -53,6 +54,7 @@ record MySqlTraits(
     private static final Pattern INSERT = pattern("insert\\b(?!.*\\bupdate\\b)");
     private static final Pattern LASTING_EFFECT = pattern("\\b(?:get_lock|sql_calc_found_rows)\\b|:=");
     private static final Pattern SESSION_LOCK = pattern("\\bget_lock\\b");
+    private static final Pattern SESSION_UNLOCK = pattern("\\brelease_(?:lock|all_locks)\\s*\\(");
     private static final Pattern FROM = pattern("\\bfrom\\b");
     private static final Pattern PROGRAM =
             pattern("(?:\\{\\s*)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
@@ -94,6 +96,7 @@ record MySqlTraits(
                                 isQuery(statement) && FROM.matcher(statement).find()),
                 statements.stream().anyMatch(LASTING_EFFECT.asPredicate()),
                 statements.stream().anyMatch(SESSION_LOCK.asPredicate()),
+                statements.stream().anyMatch(SESSION_UNLOCK.asPredicate()),
                 matches(commands, PROGRAM).findAny().isPresent(),
                 statements.stream()
                         .anyMatch(statement -> READ_WRITE.matcher(statement).find()),

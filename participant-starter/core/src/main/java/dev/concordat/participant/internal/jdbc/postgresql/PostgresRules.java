@@ -84,7 +84,7 @@ final class PostgresRules implements SqlRules {
     @Override
     public boolean mayTakeSessionLock(String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        return traits.has(Effect.LOCKS_SESSION)
+        return traits.takesSessionLock()
                 || databases.get().stream().anyMatch(database -> database.mayLockSession(traits.code()));
     }
 

@@ -57,6 +57,7 @@ record PostgresTraits(
         LOCKS_TRANSACTION("pg_(?:try_)?advisory_xact_lock"),
         /** Takes an advisory lock that outlives the transaction. */
         LOCKS_SESSION("pg_(?:try_)?advisory_lock"),
+        UNLOCKS_SESSION("pg_advisory_unlock"),
         /** Switches off the read-only mode in which it is meant to run. */
         ENDS_READ_ONLY("\\bread\\s+write\\b|transaction_read_only"),
         /** A read-only transaction does not prevent that before PostgreSQL 16. A call in a stored function is not detected. */
@@ -130,6 +131,16 @@ record PostgresTraits(
     @Override
     public boolean takesSnapshot() {
         return !precedesSnapshot();
+    }
+
+    @Override
+    public boolean takesSessionLock() {
+        return has(Effect.LOCKS_SESSION);
+    }
+
+    @Override
+    public boolean releasesSessionLock() {
+        return has(Effect.UNLOCKS_SESSION);
     }
 
     @Override

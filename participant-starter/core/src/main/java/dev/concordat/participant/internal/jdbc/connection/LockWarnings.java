@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.participant.internal.support.WarnOnce;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeLocks;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,15 +12,32 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs, once a day per call site, a query whose snapshot is older than a lock that should protect it. Thread-safe. */
-final class LateLockWarning {
+/** Logs, once a day per call site, a lock that is taken too late or released too early to protect its rows. Thread-safe. */
+final class LockWarnings {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LateLockWarning.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LockWarnings.class);
     private static final CallSites SITES = new CallSites(List.of());
 
     private final WarnOnce warned = new WarnOnce();
 
-    void beforeStatement(LocalBranch branch, SqlTraits statement, Connection connection) throws SQLException {
+    /** Called for each statement of a global transaction, also between the branches of early prepare. */
+    void checkRelease(BranchScope scope, SqlTraits statement) {
+        if (!statement.releasesSessionLock()) {
+            return;
+        }
+        String site = SITES.find();
+        if (warned.tryAcquire("release " + site)) {
+            LOG.warn(
+                    "A session-level lock is released before the global commit, so its next holder can read rows"
+                            + " without this transaction's writes, and lose an update. Release it in an AFTER_COMPLETION"
+                            + " listener, use the locks of @GlobalTransactional, or read with SELECT ... FOR UPDATE,"
+                            + " transaction={}, at={}",
+                    scope.transaction(),
+                    site);
+        }
+    }
+
+    void checkSnapshot(LocalBranch branch, SqlTraits statement, Connection connection) throws SQLException {
         if (!branch.transaction()
                 .snapshot()
                 .precedesLock(statement, ScopeLocks.acquiredIn(branch.scope()), () -> branch.isolation(connection))) {
