@@ -3,7 +3,9 @@ package dev.concordat.coordinator.log.raft;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.LogObserver;
+import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogStatus;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.verification.support.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,6 +162,15 @@ final class InProcessCluster implements AutoCloseable {
     /** Waits for a leader that has applied all earlier entries. */
     String leader() {
         return Awaitility.await().atMost(TIMEOUT).until(this::readyLeader, name -> !name.isEmpty());
+    }
+
+    /** Reads linearizably. Like a client, it repeats a read that is refused during an election, which a pause can cause. */
+    CoordinatorState read(String node) {
+        return Awaitility.await()
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof LogRefusedException)
+                .until(() -> log(node).read().join(), state -> true);
     }
 
     String follower() {

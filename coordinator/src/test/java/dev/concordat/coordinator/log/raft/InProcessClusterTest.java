@@ -70,7 +70,7 @@ class InProcessClusterTest {
 
         one.start("n1");
 
-        assertThat(await(one.log("n1").read()).table()).isEqualTo(before.table());
+        assertThat(one.read("n1").table()).isEqualTo(before.table());
         assertThat(one.halts).isEmpty();
     }
 
@@ -85,8 +85,7 @@ class InProcessClusterTest {
         cluster.stop("n1");
         cluster.start("n1");
 
-        assertThat(await(cluster.log("n1").read()))
-                .isEqualTo(await(cluster.log("n2").read()));
+        assertThat(cluster.read("n1")).isEqualTo(cluster.read("n2"));
         assertThat(cluster.halts).isEmpty();
     }
 
@@ -102,7 +101,7 @@ class InProcessClusterTest {
         String next = cluster.leader();
         assertThat(next).isNotEqualTo(leader);
         begin(cluster.log(next), 20, 40);
-        assertThat(await(cluster.log(next).read()).table().byId()).hasSize(40);
+        assertThat(cluster.read(next).table().byId()).hasSize(40);
     }
 
     @SequentialInClass
@@ -117,7 +116,7 @@ class InProcessClusterTest {
 
             await(cluster.log(writer).append(List.of(begin(id))));
 
-            assertThat(await(cluster.log(reader).read()).table().find(id)).isNotNull();
+            assertThat(cluster.read(reader).table().find(id)).isNotNull();
         }
     }
 
