@@ -1,10 +1,6 @@
 package dev.concordat.coordinator.log.raft;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import dev.concordat.verification.support.TcpRelay;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -12,23 +8,25 @@ import org.jspecify.annotations.Nullable;
 /** A TCP relay on loopback whose connections can freeze: they stay open and deliver nothing, as to a lost machine. */
 final class FaultyLink implements AutoCloseable {
 
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
-    private final int target;
+    private final Queue<Freezer> connections = new ConcurrentLinkedQueue<>();
+    private final TcpRelay relay;
     private volatile @Nullable String marker;
 
-    FaultyLink(int target) throws IOException {
-        this.target = target;
-        Thread.startVirtualThread(this::accept);
+    FaultyLink(int target) {
+        relay = TcpRelay.to(TcpRelay.loopback(target), connection -> {
+            Freezer freezer = new Freezer(connection);
+            connections.add(freezer);
+            return freezer;
+        });
     }
 
     int port() {
-        return listener.getLocalPort();
+        return relay.port();
     }
 
     /** Freezes the connections that are open now; new ones work. */
     void freezeOpenConnections() {
-        connections.forEach(connection -> connection.frozen = true);
+        connections.forEach(freezer -> freezer.frozen = true);
     }
 
     /** Freezes each connection as soon as it carries this text; null for none. */
@@ -38,72 +36,45 @@ final class FaultyLink implements AutoCloseable {
 
     long closedConnections() {
         return connections.stream()
-                .filter(connection -> connection.caller.isClosed())
+                .filter(freezer -> freezer.connection.isClosed())
                 .count();
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                relay(listener.accept());
-            } catch (IOException closedOrTargetDown) {
-                // The caller sees a closed connection and retries.
-            }
-        }
-    }
-
-    private void relay(Socket caller) throws IOException {
-        try {
-            Connection connection = new Connection(caller, new Socket(InetAddress.getLoopbackAddress(), target));
-            connections.add(connection);
-            Thread.startVirtualThread(() -> connection.copy(caller, connection.callee));
-            Thread.startVirtualThread(() -> connection.copy(connection.callee, caller));
-        } catch (IOException e) {
-            caller.close();
-            throw e;
-        }
-    }
-
-    private final class Connection {
-        final Socket caller;
-        final Socket callee;
-        volatile boolean frozen;
-
-        Connection(Socket caller, Socket callee) {
-            this.caller = caller;
-            this.callee = callee;
-        }
-
-        void copy(Socket from, Socket to) {
-            byte[] buffer = new byte[16_384];
-            String previous = "";
-            try (from;
-                    to) {
-                to.setTcpNoDelay(true);
-                for (int n = from.getInputStream().read(buffer);
-                        n >= 0;
-                        n = from.getInputStream().read(buffer)) {
-                    String chunk = new String(buffer, 0, n, StandardCharsets.ISO_8859_1);
-                    @Nullable String text = marker;
-                    if (text != null && (previous + chunk).contains(text)) {
-                        frozen = true;
-                    }
-                    previous = chunk;
-                    if (!frozen) {
-                        to.getOutputStream().write(buffer, 0, n);
-                    }
-                }
-            } catch (IOException closed) {
-                // Closed by either end.
-            }
-        }
-    }
-
     @Override
-    public void close() throws IOException {
-        listener.close();
-        for (Connection connection : connections) {
-            connection.caller.close();
+    public void close() {
+        relay.close();
+    }
+
+    private final class Freezer implements TcpRelay.Hook {
+        private final TcpRelay.Connection connection;
+        private volatile boolean frozen;
+        private String lastRequest = "";
+        private String lastResponse = "";
+
+        Freezer(TcpRelay.Connection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public boolean onRequest(byte[] chunk) {
+            String previous = lastRequest;
+            lastRequest = TcpRelay.text(chunk);
+            return admit(previous + lastRequest);
+        }
+
+        @Override
+        public boolean onResponse(byte[] chunk) {
+            String previous = lastResponse;
+            lastResponse = TcpRelay.text(chunk);
+            return admit(previous + lastResponse);
+        }
+
+        private boolean admit(String lastTwoChunks) {
+            @Nullable String text = marker;
+            if (text != null && lastTwoChunks.contains(text)) {
+                frozen = true;
+            }
+            return !frozen;
         }
     }
 }

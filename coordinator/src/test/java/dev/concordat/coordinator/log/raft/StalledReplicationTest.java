@@ -55,7 +55,7 @@ class StalledReplicationTest {
         follower = others(leader).getFirst();
     }
 
-    private List<RaftOptions.Member> membersBehindRelays(String node) throws IOException {
+    private List<RaftOptions.Member> membersBehindRelays(String node) {
         List<RaftOptions.Member> members =
                 new ArrayList<>(List.of(cluster.options(node).self()));
         for (String other : others(node)) {
@@ -67,7 +67,7 @@ class StalledReplicationTest {
     }
 
     @AfterEach
-    void stop() throws IOException {
+    void stop() {
         for (FaultyLink link : links.values()) {
             link.close();
         }
