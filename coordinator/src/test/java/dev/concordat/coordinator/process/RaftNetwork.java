@@ -1,10 +1,8 @@
 package dev.concordat.coordinator.process;
 
+import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,9 +19,9 @@ final class RaftNetwork implements AutoCloseable {
 
     private final List<Integer> raftPorts;
     private final Path directory;
-    private final List<ServerSocket> relays = new ArrayList<>();
+    private final List<TcpRelay> relays = new ArrayList<>();
     private final AtomicInteger connections = new AtomicInteger();
-    private volatile int isolated = NONE;
+    private int isolated = NONE;
 
     RaftNetwork(List<Integer> raftPorts, Path directory) throws IOException {
         this.raftPorts = List.copyOf(raftPorts);
@@ -49,21 +47,36 @@ final class RaftNetwork implements AutoCloseable {
     }
 
     /** Starts the relay for one direction, and returns its address. */
-    private String listen(int from, int to) throws IOException {
+    private String listen(int from, int to) {
         String address = "127.0.0." + (from + 2);
-        ServerSocket relay = new ServerSocket(raftPorts.get(to), 50, InetAddress.getByName(address));
-        relays.add(relay);
-        Thread.startVirtualThread(() -> accept(relay, from, to));
+        int port = raftPorts.get(to);
+        relays.add(new TcpRelay(new InetSocketAddress(address, port), () -> TcpRelay.loopback(port), connection -> {
+            connections.incrementAndGet();
+            return new TcpRelay.Hook() {
+                @Override
+                public boolean onRequest(byte[] chunk) throws InterruptedException {
+                    awaitConnected(from, to);
+                    return true;
+                }
+
+                @Override
+                public boolean onResponse(byte[] chunk) throws InterruptedException {
+                    awaitConnected(from, to);
+                    return true;
+                }
+            };
+        }));
         return address;
     }
 
     /** Holds back all bytes from and to the node until {@link #heal}. Its connections stay open. */
-    void isolate(int node) {
+    synchronized void isolate(int node) {
         isolated = node;
+        notifyAll();
     }
 
     void heal() {
-        isolated = NONE;
+        isolate(NONE);
     }
 
     /** Returns how many connections were relayed so far. */
@@ -71,55 +84,15 @@ final class RaftNetwork implements AutoCloseable {
         return connections.get();
     }
 
-    private void accept(ServerSocket relay, int from, int to) {
-        while (!relay.isClosed()) {
-            try {
-                Socket caller = relay.accept();
-                Thread.startVirtualThread(() -> relay(caller, from, to));
-            } catch (IOException closed) {
-                return;
-            }
-        }
-    }
-
-    private void relay(Socket caller, int from, int to) {
-        try (caller) {
-            Socket callee = new Socket(InetAddress.getLoopbackAddress(), raftPorts.get(to));
-            connections.incrementAndGet();
-            Thread.startVirtualThread(() -> copy(callee, caller, from, to));
-            copy(caller, callee, from, to);
-        } catch (IOException targetDown) {
-            // The caller sees a closed connection and retries.
-        }
-    }
-
-    private void copy(Socket source, Socket sink, int one, int other) {
-        byte[] buffer = new byte[16_384];
-        try (source;
-                sink) {
-            sink.setTcpNoDelay(true);
-            for (int n = source.getInputStream().read(buffer);
-                    n >= 0;
-                    n = source.getInputStream().read(buffer)) {
-                while (isolated == one || isolated == other) {
-                    Thread.sleep(20);
-                }
-                sink.getOutputStream().write(buffer, 0, n);
-            }
-        } catch (IOException | InterruptedException closed) {
-            // Closed by either end.
+    private synchronized void awaitConnected(int one, int other) throws InterruptedException {
+        while (isolated == one || isolated == other) {
+            wait();
         }
     }
 
     @Override
     public void close() {
         heal();
-        for (ServerSocket relay : relays) {
-            try {
-                relay.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        relays.forEach(TcpRelay::stopListening);
     }
 }
