@@ -17,7 +17,9 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -654,11 +656,11 @@ class ConsoleTest {
     }
 
     @Test
-    void showsThatTheNodeIsUnreachableAndReconnects() throws IOException {
-        try (BreakableRelay line = new BreakableRelay(node.base());
+    void showsThatTheNodeIsUnreachableAndReconnects() {
+        try (TcpRelay line = TcpRelay.to(URI.create(node.base()));
                 View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
-            page.navigate(line.base() + "/console");
+            page.navigate(line.url() + "/console");
             assertThat(page.getByText("Live from")).isVisible();
 
             line.cut();
