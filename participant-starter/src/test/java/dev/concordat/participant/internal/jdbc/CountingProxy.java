@@ -1,16 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import dev.concordat.verification.support.TcpRelay;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,31 +14,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class CountingProxy implements AutoCloseable {
 
-    private final ServerSocket listener;
-    private final int target;
+    private final TcpRelay relay;
     private final AtomicInteger roundTrips = new AtomicInteger();
     private final AtomicBoolean responded = new AtomicBoolean(true);
     private final AtomicInteger statements = new AtomicInteger();
     private final List<String> texts = new CopyOnWriteArrayList<>();
 
     public CountingProxy(int target) {
-        this.target = target;
-        try {
-            this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        start(this::accept);
-    }
-
-    private static void start(Runnable work) {
-        Thread thread = new Thread(work, "counting-proxy");
-        thread.setDaemon(true);
-        thread.start();
+        relay = TcpRelay.to(TcpRelay.loopback(target), connection -> new MessageParser());
     }
 
     public int port() {
-        return listener.getLocalPort();
+        return relay.port();
     }
 
     public int roundTrips() {
@@ -69,84 +47,6 @@ public final class CountingProxy implements AutoCloseable {
         roundTrips.set(0);
         statements.set(0);
         texts.clear();
-    }
-
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
-                client.setTcpNoDelay(true);
-                server.setTcpNoDelay(true);
-                start(() -> pumpRequests(client, server));
-                start(() -> pumpResponses(server, client));
-            } catch (IOException closed) {
-                return;
-            }
-        }
-    }
-
-    private void pumpResponses(Socket from, Socket to) {
-        try (from;
-                to;
-                InputStream in = from.getInputStream();
-                OutputStream out = to.getOutputStream()) {
-            byte[] chunk = new byte[8_192];
-            for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                responded.set(true);
-                out.write(chunk, 0, read);
-                out.flush();
-            }
-        } catch (IOException closed) {
-            // The other side disconnected.
-        }
-    }
-
-    private void pumpRequests(Socket from, Socket to) {
-        try (from;
-                to;
-                DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream(), 65_536));
-                OutputStream out = new BufferedOutputStream(to.getOutputStream(), 65_536)) {
-            // Untyped messages come first: encryption requests, which are declined, and the startup message.
-            boolean started = false;
-            while (!started) {
-                int length = in.readInt();
-                byte[] body = in.readNBytes(length - 4);
-                started = body[0] == 0 && body[1] == 3;
-                write(out, -1, length, body);
-                out.flush();
-            }
-            while (true) {
-                int type = in.read();
-                if (type < 0) {
-                    return;
-                }
-                int length = in.readInt();
-                byte[] body = in.readNBytes(length - 4);
-                count((char) type, body);
-                write(out, type, length, body);
-                if (in.available() == 0) {
-                    out.flush();
-                }
-            }
-        } catch (EOFException closed) {
-            // The driver disconnected.
-        } catch (IOException closed) {
-            // The server disconnected.
-        }
-    }
-
-    private static void write(OutputStream out, int type, int length, byte[] body) throws IOException {
-        byte[] message = new byte[length + (type < 0 ? 0 : 1)];
-        int at = 0;
-        if (type >= 0) {
-            message[at++] = (byte) type;
-        }
-        for (int shift = 24; shift >= 0; shift -= 8) {
-            message[at++] = (byte) (length >>> shift);
-        }
-        System.arraycopy(body, 0, message, at, body.length);
-        out.write(message);
     }
 
     private void count(char type, byte[] body) {
@@ -174,10 +74,54 @@ public final class CountingProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            listener.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        relay.stopListening();
+    }
+
+    /** Splits the requests of one connection into messages, and counts each before its last byte is forwarded. */
+    private final class MessageParser implements TcpRelay.Hook {
+        private ByteBuffer pending = ByteBuffer.allocate(0);
+        private boolean started;
+
+        @Override
+        public boolean onRequest(byte[] chunk) {
+            pending = ByteBuffer.allocate(pending.remaining() + chunk.length)
+                    .put(pending)
+                    .put(chunk)
+                    .flip();
+            while (hasMessage()) {
+                readMessage();
+            }
+            return true;
+        }
+
+        @Override
+        public boolean onResponse(byte[] chunk) {
+            responded.set(true);
+            return true;
+        }
+
+        /** A message is its type, if it has one, its length including that field, and its body. */
+        private boolean hasMessage() {
+            int lengthAt = pending.position() + (started ? 1 : 0);
+            int available = pending.limit() - lengthAt;
+            return available >= Integer.BYTES && available >= pending.getInt(lengthAt);
+        }
+
+        private void readMessage() {
+            if (started) {
+                char type = (char) pending.get();
+                count(type, readBody());
+            } else {
+                // Untyped messages come first: encryption requests, which are declined, and the startup message.
+                byte[] body = readBody();
+                started = body[0] == 0 && body[1] == 3;
+            }
+        }
+
+        private byte[] readBody() {
+            byte[] body = new byte[pending.getInt() - Integer.BYTES];
+            pending.get(body);
+            return body;
         }
     }
 }
