@@ -1,15 +1,9 @@
 package dev.concordat.participant.onephase;
 
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,22 +23,21 @@ final class FaultyLink implements AutoCloseable {
 
     private record Trigger(String marker, Fault fault) {}
 
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicReference<@Nullable Trigger> trigger = new AtomicReference<>();
     private final AtomicInteger trips = new AtomicInteger();
     private final Semaphore released = new Semaphore(0);
     private final Semaphore discarded = new Semaphore(0);
     private final Database database;
+    private final TcpRelay relay;
     private volatile boolean blocksTombstones;
 
-    FaultyLink(Database database) throws IOException {
+    FaultyLink(Database database) {
         this.database = database;
-        threads.execute(this::accept);
+        relay = TcpRelay.to(TcpRelay.addressOf(URI.create(database.url().substring("jdbc:".length()))), Session::new);
     }
 
     String url() {
-        return database.url().replaceFirst("//[^/]+/", "//127.0.0.1:" + listener.getLocalPort() + "/");
+        return relay.route(database).url();
     }
 
     void arm(String marker, Fault fault) {
@@ -77,89 +70,59 @@ final class FaultyLink implements AutoCloseable {
         return fewest;
     }
 
-    private void accept() {
-        URI target = URI.create(database.url().substring("jdbc:".length()));
-        try {
-            while (true) {
-                Session session = new Session(listener.accept(), new Socket(target.getHost(), target.getPort()));
-                threads.execute(session::forwardRequests);
-                threads.execute(session::forwardResponses);
-            }
-        } catch (IOException closed) {
-            // The test is over.
-        }
+    @Override
+    public void close() {
+        relay.close();
     }
 
-    private final class Session {
-        private final Socket client;
-        private final Socket server;
+    private final class Session implements TcpRelay.Hook {
+        private final TcpRelay.Connection connection;
         private final AtomicBoolean responded = new AtomicBoolean();
         private volatile boolean discardsResponse;
         private boolean application;
 
-        Session(Socket client, Socket server) throws IOException {
-            this.client = client;
-            this.server = server;
-            client.setTcpNoDelay(true);
-            server.setTcpNoDelay(true);
+        Session(TcpRelay.Connection connection) {
+            this.connection = connection;
         }
 
-        void forwardRequests() {
-            byte[] chunk = new byte[65_536];
-            try {
-                while (!discardsResponse) {
-                    int read = client.getInputStream().read(chunk);
-                    if (read < 0 || !admit(new String(chunk, 0, read, StandardCharsets.ISO_8859_1))) {
-                        server.close();
-                        return;
-                    }
-                    server.getOutputStream().write(chunk, 0, read);
-                }
-            } catch (IOException | InterruptedException closed) {
-                // One side has disconnected, or the test is over.
-            }
-        }
-
-        private boolean admit(String request) throws IOException, InterruptedException {
+        @Override
+        public boolean onRequest(byte[] chunk) throws IOException, InterruptedException {
+            String request = TcpRelay.text(chunk);
             application |= request.contains("into Letter");
             if (responded.getAndSet(false) && application) {
                 trips.incrementAndGet();
             }
             Trigger armed = trigger.get();
-            if (armed == null || !request.contains(armed.marker())) {
-                return !(blocksTombstones && request.contains("'tombstone'"));
+            if (armed != null && request.contains(armed.marker())) {
+                trigger.set(null);
+                inject(armed.fault(), chunk);
+            } else if (!(blocksTombstones && request.contains("'tombstone'"))) {
+                return true;
             }
-            trigger.set(null);
+            connection.close();
+            return false;
+        }
+
+        private void inject(Fault fault, byte[] request) throws IOException, InterruptedException {
             discardsResponse = true;
-            if (armed.fault() == Fault.DELAY_REQUEST) {
-                client.close();
+            if (fault == Fault.DELAY_REQUEST) {
+                connection.disconnectClient();
                 released.acquire();
             }
-            return armed.fault() != Fault.LOSE_REQUEST;
-        }
-
-        void forwardResponses() {
-            byte[] chunk = new byte[65_536];
-            try (client;
-                    server) {
-                InputStream in = server.getInputStream();
-                for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                    if (discardsResponse) {
-                        discarded.release();
-                        return;
-                    }
-                    responded.set(true);
-                    client.getOutputStream().write(chunk, 0, read);
-                }
-            } catch (IOException closed) {
-                // One side has disconnected.
+            if (fault != Fault.LOSE_REQUEST) {
+                connection.sendAndAwaitClose(request);
             }
         }
-    }
 
-    @Override
-    public void close() throws IOException {
-        listener.close();
-        threads.shutdownNow();
+        @Override
+        public boolean onResponse(byte[] chunk) {
+            if (discardsResponse) {
+                discarded.release();
+                connection.close();
+                return false;
+            }
+            responded.set(true);
+            return true;
+        }
     }
 }
