@@ -1,12 +1,7 @@
 package dev.concordat.verification.chaos.crash;
 
+import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,32 +13,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class DatabaseProxy implements AutoCloseable {
 
-    private static final int BUFFER = 1 << 16;
-
-    private final ServerSocket listener;
-    private final int server;
     private final AtomicReference<@Nullable Break> order = new AtomicReference<>();
+    private final TcpRelay relay;
 
-    private DatabaseProxy(ServerSocket listener, int server) {
-        this.listener = listener;
-        this.server = server;
+    private DatabaseProxy(int server) {
+        relay = TcpRelay.to(TcpRelay.loopback(server), Interceptor::new);
     }
 
     /** Starts a proxy on a free port that forwards to the given port. */
     static DatabaseProxy to(int server) {
-        try {
-            DatabaseProxy databaseProxy =
-                    new DatabaseProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), server);
-            Thread.ofPlatform().daemon().name("relay").start(databaseProxy::accept);
-            return databaseProxy;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new DatabaseProxy(server);
     }
 
     /** Returns the port to which the client connects. */
     int port() {
-        return listener.getLocalPort();
+        return relay.port();
     }
 
     /** The fate of the intercepted message. The client's connection breaks in every case. */
@@ -105,106 +89,62 @@ final class DatabaseProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            listener.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        relay.stopListening();
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                Thread.ofVirtual().start(() -> forward(client));
-            } catch (IOException e) {
-                // The proxy was closed, or the client has already disconnected.
-            }
-        }
-    }
-
-    private void forward(Socket client) {
-        try (client;
-                Socket upstream = new Socket(listener.getInetAddress(), server)) {
-            client.setTcpNoDelay(true);
-            upstream.setTcpNoDelay(true);
-            new ProxiedConnection(client, upstream).run();
-        } catch (IOException e) {
-            // One side has disconnected. Closing the other side passes that on.
-        }
-    }
-
-    /** One connection. */
-    private final class ProxiedConnection {
-        private final Socket client;
-        private final Socket upstream;
+    /** Watches one connection. */
+    private final class Interceptor implements TcpRelay.Hook {
+        private final TcpRelay.Connection connection;
         private volatile boolean mute;
         private String tail = "";
 
-        ProxiedConnection(Socket client, Socket upstream) {
-            this.client = client;
-            this.upstream = upstream;
+        Interceptor(TcpRelay.Connection connection) {
+            this.connection = connection;
         }
 
-        void run() throws IOException {
-            Thread responses = Thread.ofVirtual().start(this::pumpResponses);
-            byte[] buffer = new byte[BUFFER];
-            InputStream in = client.getInputStream();
-            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                Break now = order.get();
-                if (now != null && has(now.command, buffer, length) && order.compareAndSet(now, null)) {
-                    lose(now, buffer, length, responses);
-                    return;
-                }
-                upstream.getOutputStream().write(buffer, 0, length);
+        @Override
+        public boolean onRequest(byte[] chunk) throws IOException, InterruptedException {
+            Break now = order.get();
+            if (now != null && has(now.command, chunk) && order.compareAndSet(now, null)) {
+                lose(now, chunk);
+                connection.close();
+                return false;
             }
+            return true;
         }
 
         /**
          * Also matches text that is split across two reads. The server then has only the first part, an incomplete
          * message.
          */
-        private boolean has(String command, byte[] buffer, int length) {
-            String seen = tail + new String(buffer, 0, length, StandardCharsets.ISO_8859_1);
+        private boolean has(String command, byte[] chunk) {
+            String seen = tail + TcpRelay.text(chunk);
             tail = seen.substring(Math.max(0, seen.length() - command.length() + 1));
             return seen.contains(command);
         }
 
-        private void lose(Break now, byte[] buffer, int length, Thread responses) throws IOException {
+        private void lose(Break now, byte[] chunk) throws IOException, InterruptedException {
             mute = true;
             if (now.loss == Loss.LATE) {
-                client.close();
+                connection.disconnectClient();
                 now.broken.countDown();
                 Break.isDown(now.through);
             }
             if (now.loss != Loss.REQUEST) {
-                upstream.getOutputStream().write(buffer, 0, length);
-                join(responses);
+                connection.sendAndAwaitClose(chunk);
             }
             now.broken.countDown();
             now.finished.countDown();
         }
 
-        /** Forwards the responses. The server sends all responses to a message together, after its last statement. */
-        private void pumpResponses() {
-            byte[] buffer = new byte[BUFFER];
-            try (client;
-                    upstream) {
-                InputStream in = upstream.getInputStream();
-                for (int length = in.read(buffer); length >= 0 && !mute; length = in.read(buffer)) {
-                    client.getOutputStream().write(buffer, 0, length);
-                }
-            } catch (IOException e) {
-                // One side has disconnected. Closing the other side passes that on.
+        /** The server sends all responses to a message together, after its last statement. */
+        @Override
+        public boolean onResponse(byte[] chunk) {
+            if (mute) {
+                connection.close();
+                return false;
             }
-        }
-
-        private static void join(Thread thread) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            return true;
         }
     }
 }
