@@ -2,6 +2,7 @@ package dev.concordat.verification.services;
 
 import dev.concordat.verification.services.app.Surroundings;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.SQLException;
@@ -10,7 +11,7 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 
-/** The called service, behind links that the test can break. */
+/** The called service, behind relays that the test can break. */
 final class Callee implements AutoCloseable {
 
     interface Launcher {
@@ -23,9 +24,9 @@ final class Callee implements AutoCloseable {
     private final URI coordinator;
 
     private volatile Resources resources = new Resources();
-    private volatile Link toCoordinator;
-    private volatile Link toDatabase;
-    private volatile Link fromCaller;
+    private volatile TcpRelay toCoordinator;
+    private volatile TcpRelay toDatabase;
+    private volatile TcpRelay fromCaller;
     private volatile Instance instance;
 
     Callee(Database database, URI coordinator, Surroundings surroundings, Launcher launcher) {
@@ -39,19 +40,16 @@ final class Callee implements AutoCloseable {
     Instance restart() throws IOException, SQLException {
         resources.close();
         URI server = URI.create(database.url().substring("jdbc:".length()));
-        toDatabase = resources.add(new Link(server.getHost(), server.getPort()));
-        toCoordinator = resources.add(new Link(coordinator.getHost(), coordinator.getPort()));
-        String url = database.url().replace(server.getAuthority(), "127.0.0.1:" + toDatabase.port());
-        instance = resources.add(launcher.start(
-                new Database(database.name(), url, database.user(), database.password()),
-                URI.create("http://127.0.0.1:" + toCoordinator.port())));
+        toDatabase = resources.add(TcpRelay.to(server));
+        toCoordinator = resources.add(TcpRelay.to(coordinator));
+        instance = resources.add(launcher.start(toDatabase.route(database), toCoordinator.url()));
         reconnect();
         return instance;
     }
 
     /** Breaks all of the instance's connections, ends its lease as an expiry would, and starts a new one. */
     Instance kill() throws IOException, SQLException {
-        List.of(toDatabase, toCoordinator, fromCaller).forEach(Link::cut);
+        List.of(toDatabase, toCoordinator, fromCaller).forEach(TcpRelay::cut);
         // The isolated instance waits for many timeouts as it closes.
         Thread.ofPlatform().daemon().start(resources::close);
         resources = new Resources();
@@ -75,7 +73,7 @@ final class Callee implements AutoCloseable {
 
     /** Uses a new port, for which the caller has no broken connections in its pool. */
     void reconnect() throws IOException {
-        fromCaller = resources.add(new Link("127.0.0.1", instance.port()));
+        fromCaller = resources.add(TcpRelay.to(URI.create("http://127.0.0.1:" + instance.port())));
         surroundings.setCalleePort(fromCaller.port());
     }
 
