@@ -182,8 +182,11 @@ class StatementsIT {
             } finally {
                 binding.close();
             }
+            assertThat(driver.isReadOnly()).isFalse();
+            assertThat(driver.getAutoCommit()).isTrue();
             JdbcFixture.execute(driver, "insert into note values ('x')");
         }
+        assertThat(fixture.notes()).containsExactly("x");
     }
 
     @Test
