@@ -3,9 +3,6 @@ package dev.concordat.verification.support;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,8 +24,7 @@ public final class JavaProcess {
     private final Command command;
     private final Path log;
     private final ProcessReaper reaper;
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    private final Http http = new Http(Duration.ofSeconds(2), Duration.ofSeconds(1));
     private volatile @Nullable Process process;
 
     /** Creates the handle without launching the process; see {@link #start}. */
@@ -167,10 +163,7 @@ public final class JavaProcess {
     /** Whether the readiness probe currently succeeds. */
     public boolean isReady() {
         try {
-            HttpRequest request = HttpRequest.newBuilder(url().resolve("/actuator/health/readiness"))
-                    .timeout(Duration.ofSeconds(2))
-                    .build();
-            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+            return http.get(url().resolve("/actuator/health/readiness")).statusCode() == 200;
         } catch (IOException e) {
             return false;
         } catch (InterruptedException e) {

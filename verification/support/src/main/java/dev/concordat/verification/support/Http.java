@@ -1,0 +1,85 @@
+package dev.concordat.verification.support;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * An HTTP/1.1 client for text bodies. It returns the response whatever its status, follows no redirects, and propagates
+ * no transaction. Immutable and thread-safe.
+ */
+public final class Http {
+
+    private final HttpClient client;
+    private final Duration timeout;
+    private final Map<String, String> headers;
+
+    /** Creates a client whose requests fail if their response has not begun within the timeout. */
+    public Http(Duration timeout) {
+        this(timeout, timeout);
+    }
+
+    /** Creates such a client with a shorter timeout for connecting. */
+    public Http(Duration timeout, Duration connectTimeout) {
+        this(
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(connectTimeout)
+                        .build(),
+                timeout,
+                Map.of());
+    }
+
+    private Http(HttpClient client, Duration timeout, Map<String, String> headers) {
+        this.client = client;
+        this.timeout = timeout;
+        this.headers = Map.copyOf(headers);
+    }
+
+    /** Returns a client that shares this one's connections, and also sends these headers. */
+    public Http withHeaders(Map<String, String> more) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.putAll(more);
+        return new Http(client, timeout, all);
+    }
+
+    /** Returns a client that shares this one's connections, and also sends the bearer token. */
+    public Http withToken(String token) {
+        return withHeaders(Map.of("Authorization", "Bearer " + token));
+    }
+
+    public HttpResponse<String> get(URI url) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(url));
+    }
+
+    /** Sends a request without a body or a content type. */
+    public HttpResponse<String> send(String method, URI url) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(url).method(method, HttpRequest.BodyPublishers.noBody()));
+    }
+
+    public HttpResponse<String> sendJson(String method, URI url, String json) throws IOException, InterruptedException {
+        return send(method, url, "application/json", json);
+    }
+
+    public HttpResponse<String> send(String method, URI url, String contentType, String body)
+            throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(url)
+                .header("Content-Type", contentType)
+                .method(method, HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    /** Returns the underlying client, for asynchronous or streaming requests. It has neither timeout nor headers. */
+    public HttpClient client() {
+        return client;
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        headers.forEach(request::header);
+        return client.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
+    }
+}
