@@ -47,7 +47,7 @@ class ConsistentBackupIT {
     @TempDir
     private Path directory;
 
-    private final Http http = new Http();
+    private final JsonClient http = new JsonClient();
     private final Map<String, String> variables = new HashMap<>();
     private final AtomicInteger transfers = new AtomicInteger();
     private final List<Process> processes = new ArrayList<>();

@@ -30,13 +30,13 @@ class DailyLimitIT {
 
     @Test
     void concurrentClientsNeverExceedTheLimit(Sample sample) {
-        List<Http.Response> responses = sendConcurrently(sample, 91, List.of(LIMIT));
+        List<JsonClient.Response> responses = sendConcurrently(sample, 91, List.of(LIMIT));
 
         assertThat(debited(sample, 91)).isEqualTo(LIMIT_CENTS);
         assertThat(responses).filteredOn(response -> response.status() == 201).hasSize(5);
         assertThat(responses)
                 .filteredOn(response -> response.status() != 201)
-                .extracting(Http.Response::slug)
+                .extracting(JsonClient.Response::slug)
                 .containsOnly("daily-limit-exceeded");
     }
 
@@ -48,13 +48,13 @@ class DailyLimitIT {
         assertThat(debited(sample, 92)).isGreaterThan(LIMIT_CENTS);
     }
 
-    private static List<Http.Response> sendConcurrently(Sample sample, int customer, List<String> arguments) {
+    private static List<JsonClient.Response> sendConcurrently(Sample sample, int customer, List<String> arguments) {
         JavaProcess service = sample.stack()
                 .startTransferInstance(
                         Stream.concat(arguments.stream(), QUEUEING.stream()).toList());
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             URI transfers = service.url().resolve("/transfers");
-            List<Http.Response> responses = IntStream.range(0, CLIENTS)
+            List<JsonClient.Response> responses = IntStream.range(0, CLIENTS)
                     .mapToObj(client -> "{\"from\":\"%s/%d\",\"to\":\"bank-a/93\",\"amount\":\"1.00\"}"
                             .formatted(client % 2 == 0 ? "bank-a" : "bank-b", customer))
                     .map(body -> CompletableFuture.supplyAsync(() -> send(sample, transfers, body), clients))
@@ -70,7 +70,7 @@ class DailyLimitIT {
     }
 
     /** Repeats a transfer that was aborted, as happens when a busy machine makes it wait too long. */
-    private static Http.Response send(Sample sample, URI transfers, String body) {
+    private static JsonClient.Response send(Sample sample, URI transfers, String body) {
         return await().pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .atMost(Sample.LIMIT.multipliedBy(2))

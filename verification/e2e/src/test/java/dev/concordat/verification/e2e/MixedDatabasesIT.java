@@ -34,7 +34,7 @@ class MixedDatabasesIT {
 
     private static Stack stack;
 
-    private final Http http = new Http();
+    private final JsonClient http = new JsonClient();
 
     @BeforeAll
     static void start() {
@@ -53,7 +53,7 @@ class MixedDatabasesIT {
 
     @Test
     void idempotencyKeysAreComparedExactly() {
-        Http.Response first = transfer("key", "0.01");
+        JsonClient.Response first = transfer("key", "0.01");
 
         assertThat(first.status()).as(first.text()).isEqualTo(201);
         assertThat(transfer("key", "0.01").text()).isEqualTo(first.text());
@@ -118,7 +118,7 @@ class MixedDatabasesIT {
         return http.get(stack.transfer().url().resolve("/audit")).json();
     }
 
-    private Http.Response transfer(String key, String amount) {
+    private JsonClient.Response transfer(String key, String amount) {
         String body = "{\"from\":\"bank-a/1\",\"to\":\"bank-b/1\",\"amount\":\"%s\"}".formatted(amount);
         return http.post(stack.transfer().url().resolve("/transfers"), body, Map.of("Idempotency-Key", key));
     }

@@ -23,30 +23,30 @@ final class RawInitiator {
     }
 
     /** Debits bank-a as branch 1; negative to credit. */
-    Http.Response debitAtBankA(int account, String amount) {
+    JsonClient.Response debitAtBankA(int account, String amount) {
         return book(sample.stack().bankA().url(), "1", account, "-" + amount);
     }
 
     /** Credits bank-b as branch 2. */
-    Http.Response creditAtBankB(int account, String amount) {
+    JsonClient.Response creditAtBankB(int account, String amount) {
         return book(sample.stack().bankB().url(), "2", account, amount);
     }
 
     /** Sends a commit request with both branches to the given node. */
-    Http.Response commitAt(int node) {
+    JsonClient.Response commitAt(int node) {
         return sample.http().post(path(node, "commit"), """
                 {"branches":[{"branch":"1","participant":"bank-a","vote":"prepared"},
                              {"branch":"2","participant":"bank-b","vote":"prepared"}]}""");
     }
 
     /** Sends an abort request with both branches to the given node. */
-    Http.Response abortAt(int node) {
+    JsonClient.Response abortAt(int node) {
         return sample.http().post(path(node, "abort"), """
                 {"branches":[{"branch":"1","participant":"bank-a"},{"branch":"2","participant":"bank-b"}]}""");
     }
 
     /** Sends bank-a the callback that a coordinator would send for branch 1. */
-    Http.Response callBankA(String order) {
+    JsonClient.Response callBankA(String order) {
         return sample.http()
                 .post(
                         sample.stack().bankA().url().resolve("/concordat/" + order),
@@ -55,11 +55,11 @@ final class RawInitiator {
     }
 
     /** Returns the only result in a callback response. */
-    static String result(Http.Response response) {
+    static String result(JsonClient.Response response) {
         return response.json().path("results").path(0).path("result").asString("");
     }
 
-    private Http.Response book(URI bank, String branch, int account, String amount) {
+    private JsonClient.Response book(URI bank, String branch, int account, String amount) {
         String header = "\"%s\";timeout=10000;branch=\"%s\"".formatted(transaction, branch);
         return sample.http()
                 .post(

@@ -42,7 +42,7 @@ class RestoreIT {
     @TempDir
     private Path directory;
 
-    private final Http http = new Http();
+    private final JsonClient http = new JsonClient();
     private final AtomicBoolean finished = new AtomicBoolean();
     private final AtomicInteger number = new AtomicInteger();
 

@@ -38,7 +38,7 @@ final class Sample implements AutoCloseable {
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(6);
 
-    private final Http http = new Http();
+    private final JsonClient http = new JsonClient();
     private final Set<String> withoutRecord = new TreeSet<>();
     private final Stack stack;
     private final FaultProxy bankB;
@@ -102,7 +102,7 @@ final class Sample implements AutoCloseable {
         return stack;
     }
 
-    Http http() {
+    JsonClient http() {
         return http;
     }
 
@@ -133,18 +133,18 @@ final class Sample implements AutoCloseable {
     }
 
     /** Requests a transfer and returns the transfer service's response. */
-    Http.Response transfer(String from, String to, String amount, String key) {
+    JsonClient.Response transfer(String from, String to, String amount, String key) {
         String body = "{\"from\":\"%s\",\"to\":\"%s\",\"amount\":\"%s\"}".formatted(from, to, amount);
         return http.post(stack.transfer().url().resolve("/transfers"), body, Map.of("Idempotency-Key", key));
     }
 
-    CompletableFuture<Http.Response> transferAsync(String from, String to, String amount, String key) {
+    CompletableFuture<JsonClient.Response> transferAsync(String from, String to, String amount, String key) {
         return CompletableFuture.supplyAsync(() -> transfer(from, to, amount, key), task -> Thread.ofVirtual()
                 .start(task));
     }
 
     /** Retries with the same idempotency key until the response is final. */
-    Http.Response transferUntilFinal(String from, String to, String amount, String key) {
+    JsonClient.Response transferUntilFinal(String from, String to, String amount, String key) {
         return await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(250))
                 .until(
