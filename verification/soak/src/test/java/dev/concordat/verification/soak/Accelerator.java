@@ -17,7 +17,7 @@ record Accelerator(Deployment deployment) {
             scheduler.repeat(
                     "snapshot of " + node.name(),
                     INTERVAL,
-                    () -> Http.send("POST", node.url() + "/v1/cluster/snapshots"));
+                    () -> Requests.send("POST", node.url() + "/v1/cluster/snapshots"));
         }
         scheduler.repeat("new term", Duration.ofMinutes(1), this::startTerm);
         scheduler.repeat("tombstone ageing", INTERVAL, this::ageTombstones);
@@ -32,7 +32,7 @@ record Accelerator(Deployment deployment) {
                 .findFirst()
                 .orElseThrow();
         for (JavaProcess leader : List.of(other, first)) {
-            Http.send("POST", first.url() + "/v1/cluster/leader", "{\"node\":\"" + leader.name() + "\"}");
+            Requests.send("POST", first.url() + "/v1/cluster/leader", "{\"node\":\"" + leader.name() + "\"}");
         }
     }
 

@@ -40,7 +40,8 @@ final class BankWorkload implements Workload {
     BankWorkload(Deployment deployment) {
         this.deployment = deployment;
         this.stack = deployment.stack();
-        this.client = new TransferClient(Http.CLIENT, stack.transfer().url().resolve("/transfers"));
+        this.client = new TransferClient(
+                Requests.HTTP.client(), stack.transfer().url().resolve("/transfers"));
     }
 
     @Override
@@ -87,7 +88,7 @@ final class BankWorkload implements Workload {
     }
 
     private void readTotal() throws IOException, InterruptedException {
-        JsonNode total = Http.getJson(stack.transfer().url() + "/total");
+        JsonNode total = Requests.getJson(stack.transfer().url() + "/total");
         if (!total.required("conserved").asBoolean()) {
             wrongTotals.add(total);
         }

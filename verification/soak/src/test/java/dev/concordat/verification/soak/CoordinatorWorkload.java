@@ -21,12 +21,12 @@ record CoordinatorWorkload(Deployment deployment) implements Workload {
 
     private void readHistory() throws IOException, InterruptedException {
         String query = "/v1/history?limit=1&from=" + Instant.now().minusSeconds(60);
-        assertThat(Http.getJson(deployment.firstNode().url() + query).required("items"))
+        assertThat(Requests.getJson(deployment.firstNode().url() + query).required("items"))
                 .isNotEmpty();
     }
 
     private void register() throws IOException, InterruptedException {
-        Http.send(
+        Requests.send(
                 "PUT",
                 deployment.firstNode().url() + "/v1/participants/crash-loop/instances/i-" + UUID.randomUUID(),
                 "{\"channel\":\"c-" + UUID.randomUUID() + "\",\"ttl\":\"PT5S\"}");
@@ -35,7 +35,7 @@ record CoordinatorWorkload(Deployment deployment) implements Workload {
     @Override
     public void audit() throws IOException, InterruptedException {
         for (JavaProcess node : deployment.stack().coordinators()) {
-            assertThat(Http.send("GET", node.url() + "/actuator/prometheus")
+            assertThat(Requests.send("GET", node.url() + "/actuator/prometheus")
                             .lines()
                             .filter(line -> line.matches(OPEN_WORK)))
                     .as("open work at " + node.name())

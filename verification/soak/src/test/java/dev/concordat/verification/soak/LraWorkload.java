@@ -43,11 +43,12 @@ final class LraWorkload implements Workload, AutoCloseable {
     private void run(boolean close) throws IOException, InterruptedException {
         String path = "/" + UUID.randomUUID() + "/";
         String url = "http://127.0.0.1:" + participant.getAddress().getPort() + path;
-        String lra = Http.send("POST", coordinator + "/lra-coordinator/start?ClientID=soak&TimeLimit=10000");
-        Http.send("PUT", lra, "<%scomplete>; rel=\"complete\", <%scompensate>; rel=\"compensate\"".formatted(url, url));
+        String lra = Requests.send("POST", coordinator + "/lra-coordinator/start?ClientID=soak&TimeLimit=10000");
+        Requests.send(
+                "PUT", lra, "<%scomplete>; rel=\"complete\", <%scompensate>; rel=\"compensate\"".formatted(url, url));
         allowed.put(path, close ? Set.of("complete", "compensate") : Set.of("compensate"));
         if (close) {
-            assertThat(Http.send("PUT", lra + "/close")).isIn("Closing", "Closed");
+            assertThat(Requests.send("PUT", lra + "/close")).isIn("Closing", "Closed");
             allowed.put(path, Set.of("complete"));
         }
     }

@@ -56,7 +56,7 @@ final class OrderWorkload implements Workload {
 
     /** Returns the id of a saga that must abort unless it is resumed. */
     private String suspend(String order) throws IOException, InterruptedException {
-        String saga = Http.send("POST", url("suspend", order));
+        String saga = Requests.send("POST", url("suspend", order));
         assertThat(saga).doesNotStartWith(Aborts.ABORTED);
         return saga;
     }
@@ -73,7 +73,8 @@ final class OrderWorkload implements Workload {
         assertThat(responses.violations(stored, List.of("1 confirmed=true", "2 confirmed=true")))
                 .as("orders")
                 .isEmpty();
-        String metrics = Http.send("GET", deployment.orderServices().getFirst().url() + "/actuator/prometheus");
+        String metrics =
+                Requests.send("GET", deployment.orderServices().getFirst().url() + "/actuator/prometheus");
         assertThat(ProcessSampler.sum(metrics, "^concordat_commits_one_phase_total\\S*committed\\S* (\\d+)"))
                 .as("one-phase commits")
                 .isPositive();

@@ -18,7 +18,7 @@ record ProcessSampler(Settings settings, Recorder recorder) {
 
     void sampleJvm(JavaProcess process) throws IOException, InterruptedException {
         String name = process.name();
-        String metrics = Http.send("GET", process.url() + "/actuator/prometheus");
+        String metrics = Requests.send("GET", process.url() + "/actuator/prometheus");
         // The command collects the garbage first.
         String histogram = Jcmd.run(ProcessHandle.of(process.pid()).orElseThrow(), List.of("GC.class_histogram"));
         Path details = Files.createDirectories(settings.output().resolve(name));

@@ -95,6 +95,6 @@ final class PurchaseWorkload implements Workload {
     }
 
     private static int cachedLines(URI instance, String order) throws IOException, InterruptedException {
-        return Integer.parseInt(Http.send("GET", instance + "/lines?order=" + order));
+        return Integer.parseInt(Requests.send("GET", instance + "/lines?order=" + order));
     }
 }

@@ -34,7 +34,7 @@ final class Responses {
     /** Posts an order to {@link OrderService}, records its outcome, and returns the body, which is empty after a commit. */
     String post(String order, String url) throws IOException, InterruptedException {
         record(order, Outcome.UNKNOWN);
-        String body = Http.send("POST", url);
+        String body = Requests.send("POST", url);
         record(order, body.startsWith(Aborts.ABORTED) ? Outcome.ABORTED : Outcome.ACKNOWLEDGED);
         return body;
     }
