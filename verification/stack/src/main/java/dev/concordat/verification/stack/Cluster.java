@@ -1,9 +1,8 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -14,11 +13,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** Queries coordinators for the status of their cluster. Thread-safe. */
 public final class Cluster {
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    private final Http http;
     private final JsonMapper json = new JsonMapper();
     private final List<JavaProcess> nodes;
-    private final String authorization;
 
     /** Creates a client for the given nodes, some of which may be down. */
     public Cluster(List<JavaProcess> nodes) {
@@ -28,7 +25,7 @@ public final class Cluster {
     /** Creates a client that authenticates with the given bearer token. */
     public Cluster(List<JavaProcess> nodes, String token) {
         this.nodes = List.copyOf(nodes);
-        this.authorization = "Bearer " + token;
+        this.http = new Http(Duration.ofSeconds(2), Duration.ofSeconds(1)).withToken(token);
     }
 
     /** Returns the leader as reported by any running node, or empty during an election. */
@@ -43,11 +40,7 @@ public final class Cluster {
 
     private Optional<String> leaderReportedBy(JavaProcess node) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(node.url().resolve("/v1/cluster"))
-                    .timeout(Duration.ofSeconds(2))
-                    .header("Authorization", authorization)
-                    .build();
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.get(node.url().resolve("/v1/cluster"));
             JsonNode leader = json.readTree(response.body()).path("leader");
             return response.statusCode() == 200 && leader.isString()
                     ? Optional.of(leader.stringValue())
