@@ -41,14 +41,23 @@ public final class ProcessReaper implements AutoCloseable {
         this.pipe = shell.getOutputStream();
     }
 
+    /** Starts a shell that deletes nothing. */
+    public static ProcessReaper start() {
+        return startShell("");
+    }
+
     /**
      * Starts the shell.
      *
      * @param directory the directory to delete after the processes are killed
      */
     public static ProcessReaper start(Path directory) {
+        return startShell(directory.toString());
+    }
+
+    private static ProcessReaper startShell(String directory) {
         try {
-            return new ProcessReaper(new ProcessBuilder("sh", "-c", SCRIPT, "leash", directory.toString())
+            return new ProcessReaper(new ProcessBuilder("sh", "-c", SCRIPT, "leash", directory)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start());
