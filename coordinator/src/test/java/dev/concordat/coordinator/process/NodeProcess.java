@@ -1,16 +1,18 @@
 package dev.concordat.coordinator.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
-import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.UnpackedJar;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.Http;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,48 +20,30 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the packaged coordinator in a separate process and calls it over HTTP. */
 final class NodeProcess implements AutoCloseable {
 
-    private static final Path JAR =
-            Path.of("target", "concordat-coordinator.jar").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Process process;
-    private final Path output;
-    private final int port;
-    private final String url;
+    private final Http http = new Http(Duration.ofSeconds(30));
+    private final ProcessReaper reaper = ProcessReaper.start();
+    private final JavaProcess process;
+
+    private NodeProcess(CoordinatorLauncher launcher, CoordinatorNode node, Path output) {
+        this.process = launcher.start(node, output, reaper);
+    }
 
     /**
-     * Starts the process.
+     * Starts a single-node cluster and waits until it is ready.
      *
      * @param before shell commands to run first, such as setting a limit
      */
-    private NodeProcess(Path output, Path dataDir, String before, List<String> arguments) throws IOException {
-        this.port = Ports.free();
-        this.output = output;
-        this.url = "http://127.0.0.1:" + port;
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        UnpackedJar jar = UnpackedJar.of(JAR);
-        String command = before + " exec '" + java
-                + "' -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m '"
-                + String.join("' '", jar.arguments()) + "' --server.port=" + port + " --concordat.data-dir='" + dataDir
-                + "' " + String.join(" ", arguments);
-        this.process = new ProcessBuilder("bash", "-c", command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
-                .start();
-    }
-
-    /** Starts a single-node cluster and waits until it is ready. */
-    static NodeProcess start(Path output, Path dataDir, String before, String... arguments) throws IOException {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.add("--concordat.raft.address=127.0.0.1:" + Ports.free());
-        NodeProcess node = new NodeProcess(output, dataDir, before, all);
+    static NodeProcess start(Path output, Path dataDir, String before, String... arguments) {
+        CoordinatorLauncher launcher =
+                BuiltJar.launcher("256m").withPrefix(List.of("bash", "-c", before + " exec \"$@\"", "bash"));
+        NodeProcess node = new NodeProcess(
+                launcher, CoordinatorNode.single("node", dataDir).with(arguments), output);
         try {
             node.awaitReady();
             return node;
@@ -83,25 +67,15 @@ final class NodeProcess implements AutoCloseable {
     }
 
     HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return http.send(request(path).build(), HttpResponse.BodyHandlers.ofString());
+        return http.get(url(path));
     }
 
     HttpResponse<String> post(String path, String body) throws IOException, InterruptedException {
-        return http.send(
-                request(path)
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return http.sendJson("POST", url(path), body);
     }
 
     HttpResponse<String> put(String path, String body) throws IOException, InterruptedException {
-        return http.send(
-                request(path)
-                        .header("Content-Type", "application/json")
-                        .PUT(HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return http.sendJson("PUT", url(path), body);
     }
 
     /** Returns the sum of the node's metrics whose name and tags start with the prefix. */
@@ -117,8 +91,8 @@ final class NodeProcess implements AutoCloseable {
                 .sum();
     }
 
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(url + path)).timeout(Duration.ofSeconds(30));
+    private URI url(String path) {
+        return URI.create(process.url() + path);
     }
 
     /** Commits a new transaction with some 60 KB of branches, so that the log grows quickly. */
@@ -148,36 +122,37 @@ final class NodeProcess implements AutoCloseable {
     /** Returns all output of the process. */
     String output() {
         try {
-            return Files.readString(output);
+            return Files.readString(process.log());
         } catch (IOException e) {
             return e.toString();
         }
     }
 
     int port() {
-        return port;
+        return process.url().getPort();
     }
 
-    Process process() {
-        return process;
+    ProcessHandle handle() {
+        return ProcessHandle.of(process.pid()).orElseThrow();
     }
 
     /** Waits for the process to exit on its own. */
-    int exitCode(Duration atMost) throws InterruptedException {
-        assertThat(process.waitFor(atMost.toSeconds(), TimeUnit.SECONDS))
+    int exitCode(Duration atMost) {
+        assertThatCode(() -> process.awaitExit(atMost))
                 .as(() -> "the node should have ended: " + output())
-                .isTrue();
-        return process.exitValue();
+                .doesNotThrowAnyException();
+        return process.exitCode().orElseThrow();
     }
 
     void kill() {
-        process.destroyForcibly();
-        await().atMost(TIMEOUT).until(() -> !process.isAlive());
+        process.kill();
+        process.awaitExit(TIMEOUT);
     }
 
     @Override
     public void close() {
-        kill();
-        http.close();
+        try (reaper) {
+            kill();
+        }
     }
 }

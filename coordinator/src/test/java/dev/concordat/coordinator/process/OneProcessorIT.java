@@ -17,7 +17,7 @@ class OneProcessorIT {
     void longComputationLeavesACarrierThreadForOtherRequests(@TempDir Path directory) throws Exception {
         String limit = "export _JAVA_OPTIONS=-XX:ActiveProcessorCount=1;";
         try (NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), limit)) {
-            assertThat(Jcmd.run(node.process().toHandle(), List.of("Thread.vthread_scheduler")))
+            assertThat(Jcmd.run(node.handle(), List.of("Thread.vthread_scheduler")))
                     .contains("parallelism = 2,");
         }
     }
