@@ -1,17 +1,19 @@
 package dev.concordat.coordinator.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.CoordinatorApplication;
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.Http;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.LauncherJar;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,51 +22,35 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of three processes, each of which can run this build or another. */
 final class ProcessCluster implements AutoCloseable {
 
-    private static final Path JAR =
-            Path.of("target", "concordat-coordinator.jar").toAbsolutePath();
-
     private static final Duration STOPPING = Duration.ofSeconds(30);
-    private static final int NODES = 3;
+    private static final List<String> NAMES = List.of("n1", "n2", "n3");
+    private static final int NODES = NAMES.size();
+    private static final String HEAP = "192m";
 
     private final Path directory;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final List<Integer> ports = new ArrayList<>();
-    private final List<@Nullable Process> running = new ArrayList<>();
-    private final List<Integer> raftPorts = new ArrayList<>();
-
+    private final Http http = new Http(Duration.ofSeconds(20));
+    private final ProcessReaper reaper = ProcessReaper.start();
+    private final Map<Integer, JavaProcess> running = new HashMap<>();
     private final Map<Integer, Map<String, String>> environments = new HashMap<>();
 
+    private List<CoordinatorNode> members;
     private @Nullable RaftNetwork network;
 
-    ProcessCluster(Path directory) throws IOException {
+    ProcessCluster(Path directory) {
         this.directory = directory;
-
-        for (int node = 0; node < NODES; node++) {
-            ports.add(Ports.free());
-            running.add(null);
-            raftPorts.add(Ports.free());
-        }
+        this.members = CoordinatorNode.cluster(NAMES, directory);
     }
 
-    private String members() {
-        return IntStream.range(0, NODES)
-                .mapToObj(node -> "n" + (node + 1) + "=" + (network == null ? "127.0.0.1" : RaftNetwork.hostOf(node))
-                        + ":" + raftPorts.get(node))
-                .collect(Collectors.joining(","));
-    }
-
-    /** Routes the Raft connections through a network that can be partitioned. Call it before starting any node. */
+    /** Routes the Raft connections through a network that can be partitioned. Call it before any other method. */
     RaftNetwork network() throws IOException {
-        network = new RaftNetwork(raftPorts, directory);
+        members = CoordinatorNode.cluster(NAMES, directory, name -> RaftNetwork.hostOf(NAMES.indexOf(name)));
+        network =
+                new RaftNetwork(members.stream().map(CoordinatorNode::raftPort).toList(), directory);
         return network;
     }
 
@@ -75,7 +61,7 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Sends a signal such as {@code STOP} or {@code CONT} to the node's process. */
     void signal(int node, String signal) throws IOException, InterruptedException {
-        long pid = Objects.requireNonNull(running.get(node)).pid();
+        long pid = process(node).pid();
         assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid)
                         .start()
                         .waitFor())
@@ -83,11 +69,12 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     void kill(int node) {
-        Objects.requireNonNull(running.get(node)).destroyForcibly().onExit().join();
+        process(node).kill();
+        process(node).awaitExit(STOPPING);
     }
 
     List<String> urls() {
-        return ports.stream().map(port -> "http://127.0.0.1:" + port).toList();
+        return members.stream().map(member -> member.url().toString()).toList();
     }
 
     /** Returns the node that reports itself as the leader. */
@@ -106,58 +93,45 @@ final class ProcessCluster implements AutoCloseable {
      * @param build classes to put before the jar on the class path, or null for the unmodified jar
      */
     void start(int node, @Nullable Path build) throws IOException {
-        running.set(node, launch(node, build));
+        CoordinatorLauncher launcher = build == null ? BuiltJar.launcher(HEAP) : launcherOf(build, node);
+        if (network != null) {
+            launcher = launcher.withOptions(List.of("-Djdk.net.hosts.file=" + network.hostsFile(node)));
+        }
+        List<String> env = new ArrayList<>(List.of("env"));
+        environments.getOrDefault(node, Map.of()).forEach((name, value) -> env.add(name + "=" + value));
+        running.put(node, launcher.withPrefix(env).start(members.get(node), log(node), reaper));
     }
 
-    private Process launch(int node, @Nullable Path build) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(
-                List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
-        if (network != null) {
-            command.add("-Djdk.net.hosts.file=" + network.hostsFile(node));
-        }
-        command.addAll(
-                build == null
-                        ? UnpackedJar.of(JAR).arguments()
-                        : List.of(
-                                "-XX:+UnlockDiagnosticVMOptions",
-                                "-XX:-BytecodeVerificationRemote",
-                                "-cp",
-                                build
-                                        + File.pathSeparator
-                                        + UnpackedJar.unpacked(JAR).jar(),
-                                CoordinatorApplication.class.getName()));
-        command.addAll(List.of(
-                "--server.port=" + ports.get(node),
-                "--concordat.node-id=n" + (node + 1),
-                "--concordat.raft.members=" + members(),
-                "--concordat.data-dir=" + directory.resolve("data" + node)));
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().putAll(environments.getOrDefault(node, Map.of()));
-        return builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
-                .start();
+    private CoordinatorLauncher launcherOf(Path build, int node) throws IOException {
+        Path jar = LauncherJar.write(
+                directory.resolve("launcher" + node + ".jar"),
+                CoordinatorApplication.class.getName(),
+                List.of(build, UnpackedJar.unpacked(BuiltJar.PATH).jar()));
+        return CoordinatorLauncher.of(jar, BuiltJar.options(HEAP))
+                .withOptions(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
     }
 
     /** Starts this build on a node's directory, expecting startup to fail, and returns the exit code. */
-    int runUntilExit(int node) throws IOException, InterruptedException {
+    int runUntilExit(int node) throws IOException {
         Files.deleteIfExists(log(node));
-        Process process = launch(node, null);
-        running.set(node, process);
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as(() -> output(node)).isTrue();
-        return process.exitValue();
+        start(node, null);
+        assertThatCode(() -> process(node).awaitExit(Duration.ofSeconds(60)))
+                .as(() -> output(node))
+                .doesNotThrowAnyException();
+        return process(node).exitCode().orElseThrow();
     }
 
     /** Shuts the node down gracefully. */
-    void stop(int node) throws InterruptedException {
-        Process process = running.get(node);
+    void stop(int node) {
+        JavaProcess process = running.get(node);
         if (process != null) {
-            process.destroy();
-            assertThat(process.waitFor(STOPPING.toSeconds(), TimeUnit.SECONDS))
-                    .as("stops")
-                    .isTrue();
+            process.terminate();
+            process.awaitExit(STOPPING);
         }
+    }
+
+    private JavaProcess process(int node) {
+        return Objects.requireNonNull(running.get(node));
     }
 
     void awaitReady(Duration timeout) {
@@ -168,10 +142,10 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     private boolean isReady(int node) throws IOException, InterruptedException {
-        Process process = running.get(node);
+        JavaProcess process = running.get(node);
         assertThat(process != null && process.isAlive()).as(() -> output(node)).isTrue();
         try {
-            return send(node, "/actuator/health/readiness").statusCode() == 200;
+            return http.get(url(node, "/actuator/health/readiness")).statusCode() == 200;
         } catch (IOException notReady) {
             return false;
         }
@@ -192,7 +166,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     String get(int node, String path) throws IOException, InterruptedException {
-        return send(node, path).body();
+        return http.get(url(node, path)).body();
     }
 
     /** Posts and returns the response body, regardless of the status. */
@@ -202,19 +176,11 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Sends a request and returns the response body, regardless of the status. */
     String send(int node, String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(urls().get(node) + path))
-                .timeout(Duration.ofSeconds(20))
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        return http.sendJson(method, url(node, path), body).body();
     }
 
-    private HttpResponse<String> send(int node, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(urls().get(node) + path))
-                .timeout(Duration.ofSeconds(20))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    private URI url(int node, String path) {
+        return URI.create(members.get(node).url() + path);
     }
 
     String output(int node) {
@@ -231,14 +197,11 @@ final class ProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (Process process : running) {
-            if (process != null) {
-                process.destroyForcibly().onExit().join();
-            }
+        try (reaper) {
+            running.keySet().forEach(this::kill);
         }
         if (network != null) {
             network.close();
         }
-        http.close();
     }
 }
