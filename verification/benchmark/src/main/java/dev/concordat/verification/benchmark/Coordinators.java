@@ -3,12 +3,12 @@ package dev.concordat.verification.benchmark;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,37 +34,20 @@ public final class Coordinators implements AutoCloseable {
         try {
             Path data = Files.createTempDirectory("concordat-benchmark-");
             this.reaper = ProcessReaper.start(data);
-            List<Integer> raft =
-                    IntStream.range(0, count).mapToObj(index -> Ports.free()).toList();
-            String members = IntStream.range(0, count)
-                    .mapToObj(index -> "n" + index + "=127.0.0.1:" + raft.get(index))
-                    .collect(Collectors.joining(","));
-            this.nodes = IntStream.range(0, count)
-                    .mapToObj(index -> {
-                        int port = Ports.free();
-                        String name = "n" + index;
-                        return new JavaProcess(
-                                new JavaProcess.Command(
-                                        name,
-                                        List.of(),
-                                        build.coordinator(),
-                                        Settings.JVM,
-                                        List.of(
-                                                "--server.port=" + port,
-                                                "--concordat.node-id=" + name,
-                                                "--concordat.raft.address=127.0.0.1:" + raft.get(index),
-                                                "--concordat.raft.members=" + members,
-                                                "--concordat.data-dir=" + data.resolve(name)),
-                                        URI.create("http://127.0.0.1:" + port)),
-                                Settings.TARGET.resolve(name + "-" + port + ".log"),
-                                reaper);
-                    })
+            CoordinatorLauncher launcher = CoordinatorLauncher.of(build.coordinator(), Settings.JVM);
+            List<String> names =
+                    IntStream.range(0, count).mapToObj(index -> "n" + index).toList();
+            this.nodes = CoordinatorNode.cluster(names, data).stream()
+                    .map(node -> launcher.start(node, log(node), reaper))
                     .toList();
-            nodes.forEach(JavaProcess::start);
             nodes.forEach(JavaProcess::awaitReady);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static Path log(CoordinatorNode node) {
+        return Settings.TARGET.resolve(node.name() + "-" + node.url().getPort() + ".log");
     }
 
     /** Returns the leader's HTTP port. */
