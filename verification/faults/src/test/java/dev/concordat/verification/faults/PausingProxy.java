@@ -1,23 +1,16 @@
 package dev.concordat.verification.faults;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import dev.concordat.verification.support.TcpRelay;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** A loopback TCP proxy in front of a database server, which can delay a statement or its response. Thread-safe. */
 final class PausingProxy implements AutoCloseable {
 
-    private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final List<Pause> pauses = new CopyOnWriteArrayList<>();
-    private final int serverPort;
+    private final TcpRelay relay;
 
     /** The messages at which a connection can pause. */
     enum Point {
@@ -46,13 +39,12 @@ final class PausingProxy implements AutoCloseable {
         }
     }
 
-    PausingProxy(int serverPort) throws IOException {
-        this.serverPort = serverPort;
-        Thread.startVirtualThread(this::accept);
+    PausingProxy(int serverPort) {
+        relay = TcpRelay.to(TcpRelay.loopback(serverPort), connection -> new Pauser());
     }
 
     int port() {
-        return listener.getLocalPort();
+        return relay.port();
     }
 
     /** Pauses connections at the point until {@link #resume}. The future completes when the next one has paused. */
@@ -70,57 +62,33 @@ final class PausingProxy implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         resume();
-        listener.close();
+        relay.stopListening();
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                Thread.startVirtualThread(() -> forward(client));
-            } catch (IOException e) {
-                // The proxy was closed, or the client has already disconnected.
-            }
-        }
-    }
+    private final class Pauser implements TcpRelay.Hook {
+        private final List<Pause> beforeResponse = new CopyOnWriteArrayList<>();
 
-    private void forward(Socket client) {
-        try (client;
-                Socket server = new Socket(listener.getInetAddress(), serverPort)) {
-            List<Pause> beforeResponse = new CopyOnWriteArrayList<>();
-            Thread.startVirtualThread(() -> copy(server, client, response -> beforeResponse.forEach(Pause::block)));
-            copy(client, server, request -> inspect(request, beforeResponse));
-        } catch (IOException e) {
-            // The server is down, which the client learns from its closed connection.
-        }
-    }
-
-    private void inspect(String request, List<Pause> beforeResponse) {
-        for (Pause pause : pauses) {
-            if (pause.point().request.matcher(request).find()) {
-                if (pause.point() == Point.PREPARED) {
-                    beforeResponse.add(pause);
-                } else {
-                    pause.block();
+        @Override
+        public boolean onRequest(byte[] chunk) {
+            String request = TcpRelay.text(chunk);
+            for (Pause pause : pauses) {
+                if (pause.point().request.matcher(request).find()) {
+                    if (pause.point() == Point.PREPARED) {
+                        beforeResponse.add(pause);
+                    } else {
+                        pause.block();
+                    }
                 }
             }
+            return true;
         }
-    }
 
-    private static void copy(Socket from, Socket to, Consumer<String> beforeWrite) {
-        byte[] buffer = new byte[1 << 16];
-        try (from;
-                to) {
-            to.setTcpNoDelay(true);
-            InputStream in = from.getInputStream();
-            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                beforeWrite.accept(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
-                to.getOutputStream().write(buffer, 0, length);
-            }
-        } catch (IOException e) {
-            // One side has disconnected, and the other is now closed too.
+        @Override
+        public boolean onResponse(byte[] chunk) {
+            beforeResponse.forEach(Pause::block);
+            return true;
         }
     }
 }
