@@ -1,10 +1,11 @@
 package dev.concordat.verification.site;
 
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -57,29 +57,23 @@ public final class SharedServers {
         return Shared.SITE;
     }
 
-    /** Returns the command for a quickly starting coordinator with the given arguments. */
-    public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
-        Path built = Path.of(System.getProperty("test.repository", "../.."))
-                .resolve("coordinator/target/concordat-coordinator.jar");
+    /** Returns the launcher of this build's coordinator, which starts quickly and resolves the tests' host names. */
+    public static CoordinatorLauncher launcher() {
+        Path built = CoordinatorLauncher.builtJar();
         // The regular build starts one coordinator, which takes less time than a training run.
         UnpackedJar jar = Boolean.getBoolean("training.skip") ? UnpackedJar.unpacked(built) : UnpackedJar.of(built);
-        List<String> options = Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, jar.options(), Host.jvmOptions())
-                .flatMap(List::stream)
-                .toList();
-        return new JavaProcess.Command(name, List.of(), jar.jar(), options, arguments, url);
+        return CoordinatorLauncher.small(jar).withOptions(Host.jvmOptions());
+    }
+
+    /** Returns the command for such a coordinator with the given arguments. */
+    public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
+        return launcher().command(name, arguments, url);
     }
 
     /** Returns a coordinator that is a cluster of one, not yet started. */
     public static JavaProcess loneCoordinator(String name, Path data, ProcessReaper leash) {
-        int port = Ports.free();
-        String url = "http://127.0.0.1:" + port;
-        List<String> arguments = List.of(
-                "--server.port=" + port,
-                "--concordat.url=" + url,
-                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.data-dir=" + data.resolve("log"));
-        return new JavaProcess(
-                coordinator(name, arguments, URI.create(url)), Path.of("target/site-logs", name + ".log"), leash);
+        CoordinatorNode node = CoordinatorNode.single(name, data.resolve("log")).withOwnUrl();
+        return launcher().process(node, Path.of("target/site-logs", name + ".log"), leash);
     }
 
     /** Creates an empty database. */
