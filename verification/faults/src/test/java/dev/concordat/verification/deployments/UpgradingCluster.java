@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Three coordinators of a release, which a test replaces one by one with this build. Closing kills them. */
@@ -28,8 +28,7 @@ final class UpgradingCluster implements AutoCloseable {
 
     private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-    private final String members =
-            NAMES.stream().map(name -> name + "=127.0.0.1:" + Ports.free()).collect(Collectors.joining(","));
+    private final List<CoordinatorNode> members;
     private final List<JavaProcess> nodes = new ArrayList<>();
     private final Path data;
     private final ProcessReaper reaper;
@@ -38,12 +37,9 @@ final class UpgradingCluster implements AutoCloseable {
     UpgradingCluster(Release release, Path data) {
         this.data = data;
         this.reaper = ProcessReaper.start(data);
-        Path jar = UnpackedJar.unpacked(release.coordinator()).jar();
-        for (String name : NAMES) {
-            URI url = URI.create("http://127.0.0.1:" + Ports.free());
-            nodes.add(start(new JavaProcess.Command(
-                    name, List.of(), jar, UnpackedJar.SMALL_JVM_OPTIONS, arguments(name, url), url)));
-        }
+        this.members = CoordinatorNode.cluster(NAMES, data);
+        CoordinatorLauncher released = CoordinatorLauncher.small(UnpackedJar.unpacked(release.coordinator()));
+        members.forEach(member -> nodes.add(start(released, member)));
     }
 
     List<URI> urls() {
@@ -52,9 +48,8 @@ final class UpgradingCluster implements AutoCloseable {
 
     /** Ends the node in the given way, and starts this build on its directory. */
     void upgrade(int node, Consumer<JavaProcess> end) {
-        JavaProcess old = nodes.get(node);
-        end.accept(old);
-        nodes.set(node, start(SharedServers.coordinator(old.name(), arguments(old.name(), old.url()), old.url())));
+        end.accept(nodes.get(node));
+        nodes.set(node, start(SharedServers.launcher(), members.get(node)));
         nodes.forEach(JavaProcess::awaitReady);
     }
 
@@ -85,21 +80,10 @@ final class UpgradingCluster implements AutoCloseable {
         reaper.close();
     }
 
-    private List<String> arguments(String name, URI url) {
-        return List.of(
-                "--server.port=" + url.getPort(),
-                "--concordat.node-id=" + name,
-                "--concordat.raft.members=" + members,
-                // Several JVMs start at once, and then pause for longer than the default.
-                "--concordat.raft.election-timeout=1s",
-                "--concordat.data-dir=" + data.resolve(name));
-    }
-
-    private JavaProcess start(JavaProcess.Command command) {
-        JavaProcess node =
-                new JavaProcess(command, Path.of("target/site-logs", "upgrading-" + command.name() + ".log"), reaper);
-        node.start();
-        return node;
+    private JavaProcess start(CoordinatorLauncher launcher, CoordinatorNode member) {
+        Path log = Path.of("target/site-logs", "upgrading-" + member.name() + ".log");
+        // Several JVMs start at once, and then pause for longer than the default.
+        return launcher.start(member.with("--concordat.raft.election-timeout=1s"), log, reaper);
     }
 
     private static int level(JavaProcess node) throws IOException {
