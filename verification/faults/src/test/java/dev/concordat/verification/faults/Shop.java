@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;
@@ -125,25 +126,15 @@ final class Shop implements AutoCloseable {
     }
 
     private List<JavaProcess> startCoordinators() {
-        List<String> names = List.of("n1", "n2", "n3");
-        String members =
-                names.stream().map(name -> name + "=127.0.0.1:" + Ports.free()).collect(Collectors.joining(","));
-        return names.stream().map(name -> startCoordinator(name, members)).toList();
+        return CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory).stream()
+                .map(this::startCoordinator)
+                .toList();
     }
 
-    private JavaProcess startCoordinator(String name, String members) {
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        List<String> arguments = List.of(
-                "--server.port=" + url.getPort(),
-                "--concordat.node-id=" + name,
-                "--concordat.raft.members=" + members,
-                // Eight JVMs on two cores pause for longer than the default.
-                "--concordat.raft.election-timeout=1s",
-                "--concordat.data-dir=" + directory.resolve(name));
-        Path log = Path.of("target/site-logs/faults-" + name + ".log");
-        JavaProcess node = new JavaProcess(SharedServers.coordinator(name, arguments, url), log, reaper);
-        node.start();
-        return node;
+    private JavaProcess startCoordinator(CoordinatorNode node) {
+        Path log = Path.of("target/site-logs/faults-" + node.name() + ".log");
+        // Eight JVMs on two cores pause for longer than the default.
+        return SharedServers.launcher().start(node.with("--concordat.raft.election-timeout=1s"), log, reaper);
     }
 
     private void startServices() throws IOException {
