@@ -9,8 +9,8 @@ import dev.concordat.verification.site.Host;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,33 +98,17 @@ class LoadBalancedCoordinatorsIT {
                         principal(stockCounter.participant(), "participant"),
                         principal("viewer", "viewer")));
         Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
-        String members = IntStream.rangeClosed(1, 3)
-                .mapToObj(index -> "n" + index + "=127.0.0.1:" + Ports.free())
-                .collect(Collectors.joining(","));
-        List<JavaProcess> nodes = IntStream.rangeClosed(1, 3)
-                .mapToObj(index -> coordinator("n" + index, members, tokens, leash))
+        List<JavaProcess> nodes = CoordinatorNode.cluster(List.of("n1", "n2", "n3"), data).stream()
+                .map(node -> node.with("--concordat.security.token-file=" + tokens))
+                .map(node -> SharedServers.launcher()
+                        .start(node, Path.of("target/site-logs/balanced-" + node.name() + ".log"), leash))
                 .toList();
-        nodes.forEach(JavaProcess::start);
         nodes.forEach(JavaProcess::awaitReady);
         return nodes;
     }
 
     private static String principal(String name, String roles) {
         return name + " " + roles + " " + TOKEN + name;
-    }
-
-    private static JavaProcess coordinator(String node, String members, Path tokens, ProcessReaper leash) {
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        List<String> arguments = List.of(
-                "--server.port=" + url.getPort(),
-                "--concordat.node-id=" + node,
-                "--concordat.raft.members=" + members,
-                "--concordat.security.token-file=" + tokens,
-                "--concordat.data-dir=" + tokens.resolveSibling(node));
-        return new JavaProcess(
-                SharedServers.coordinator(node, arguments, url),
-                Path.of("target/site-logs/balanced-" + node + ".log"),
-                leash);
     }
 
     private static JavaProcess start(
