@@ -10,6 +10,7 @@ import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -100,24 +101,11 @@ class SagaKillsIT {
     }
 
     private void start(ProcessReaper reaper) {
-        String members = IntStream.range(0, 3)
-                .mapToObj(i -> "n" + i + "=127.0.0.1:" + Ports.free())
-                .collect(Collectors.joining(","));
-        for (String name : List.of("n0", "n1", "n2")) {
-            URI url = URI.create("http://127.0.0.1:" + Ports.free());
-            List<String> arguments = List.of(
-                    "--server.port=" + url.getPort(),
-                    "--concordat.url=" + url,
-                    "--concordat.node-id=" + name,
-                    "--concordat.raft.members=" + members,
-                    "--concordat.security.token=" + TOKEN,
-                    "--concordat.data-dir=" + directory.resolve(name));
-            nodes.add(new JavaProcess(
-                    SharedServers.coordinator(name, arguments, url),
-                    Path.of("target/site-logs/saga-" + name + ".log"),
-                    reaper));
+        for (CoordinatorNode member : CoordinatorNode.cluster(List.of("n0", "n1", "n2"), directory)) {
+            CoordinatorNode node = member.withOwnUrl().with("--concordat.security.token=" + TOKEN);
+            Path log = Path.of("target/site-logs/saga-" + node.name() + ".log");
+            nodes.add(SharedServers.launcher().start(node, log, reaper));
         }
-        nodes.forEach(JavaProcess::start);
         secondCluster = SingleNodeCluster.start("b", directory, reaper, "--concordat.security.token=" + TOKEN);
         Path jar = ServiceJar.of(TripService.class, ServiceJar.classPath(), directory);
         for (String name : List.of("saga-initiator", "saga-flights", "saga-cars")) {
