@@ -7,9 +7,9 @@ import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.tcc.Seats;
 import java.io.IOException;
@@ -77,18 +77,10 @@ class KilledServiceIT {
     }
 
     private JavaProcess coordinator(ProcessReaper leash) {
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        List<String> arguments = List.of(
-                "--server.port=" + url.getPort(),
-                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.data-dir=" + directory.resolve("log"),
-                "--concordat.max-lifetime=" + RETENTION,
-                "--concordat.outcome-retention=" + RETENTION);
-        JavaProcess coordinator = new JavaProcess(
-                SharedServers.coordinator("forgetful", arguments, url),
-                Path.of("target/site-logs/forgetful.log"),
-                leash);
-        coordinator.start();
+        CoordinatorNode node = CoordinatorNode.single("forgetful", directory.resolve("log"))
+                .with("--concordat.max-lifetime=" + RETENTION, "--concordat.outcome-retention=" + RETENTION);
+        JavaProcess coordinator =
+                SharedServers.launcher().start(node, Path.of("target/site-logs/forgetful.log"), leash);
         coordinator.awaitReady();
         return coordinator;
     }
