@@ -15,18 +15,16 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -151,20 +149,13 @@ class RestoreProcedureIT {
     }
 
     private JavaProcess start(String name, ProcessReaper leash, String... extra) {
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        List<String> arguments = new ArrayList<>(List.of(extra));
-        arguments.addAll(List.of(
-                "--server.port=" + url.getPort(),
-                "--concordat.url=" + url,
-                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.data-dir=" + directory.resolve(name)));
-        JavaProcess node = new JavaProcess(
-                SharedServers.coordinator(name, arguments, url),
-                Path.of("target/site-logs/restore-" + name + ".log"),
-                leash);
-        node.start();
-        node.awaitReady();
-        return node;
+        CoordinatorNode node = CoordinatorNode.single(name, directory.resolve(name))
+                .withOwnUrl()
+                .with(extra);
+        JavaProcess process =
+                SharedServers.launcher().start(node, Path.of("target/site-logs/restore-" + name + ".log"), leash);
+        process.awaitReady();
+        return process;
     }
 
     private String command(JavaProcess coordinator, String... words) throws IOException {
