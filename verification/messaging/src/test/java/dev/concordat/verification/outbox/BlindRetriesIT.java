@@ -7,13 +7,14 @@ import dev.concordat.test.internal.coordinator.Faults;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.outbox.KeyedService.Fault;
 import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
 import dev.concordat.verification.support.ProcessReaper;
-import dev.concordat.verification.support.UnpackedJar;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -186,16 +187,9 @@ class BlindRetriesIT {
 
     private static JavaProcess startCoordinator(Path jar) throws IOException {
         Path directory = Files.createTempDirectory("concordat-retries");
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        List<String> arguments = List.of(
-                "--server.port=" + url.getPort(),
-                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.data-dir=" + directory.resolve("data"));
-        JavaProcess process = new JavaProcess(
-                new JavaProcess.Command("coordinator", List.of(), jar, UnpackedJar.SMALL_JVM_OPTIONS, arguments, url),
-                Path.of("target/retries-coordinator.log"),
-                ProcessReaper.start(directory));
-        process.start();
+        CoordinatorNode node = CoordinatorNode.single("coordinator", directory.resolve("data"));
+        JavaProcess process = CoordinatorLauncher.small(jar)
+                .start(node, Path.of("target/retries-coordinator.log"), ProcessReaper.start(directory));
         process.awaitReady();
         return process;
     }
