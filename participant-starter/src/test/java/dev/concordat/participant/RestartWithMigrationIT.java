@@ -41,6 +41,7 @@ import org.springframework.core.io.ClassPathResource;
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")
+@Tag("randomized")
 class RestartWithMigrationIT {
 
     /** How long the coordinators do not respond; kept shorter than a real outage to keep the build fast. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
+@Tag("randomized")
 class DecoderFuzzTest {
 
     private static final long MILLIS = 1_790_000_000_000L;

@@ -38,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SequentialApplicationTests
 @Tag("long")
+@Tag("randomized")
 class EndpointFuzzTest {
 
     private static final JsonMapper MAPPER = new JsonMapper();

@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
 
 @SequentialApplicationTests
 @Tag("long")
+@Tag("regular")
 class LraApiTest {
 
     private static final String BASE = "http://balancer.example/lra-coordinator";

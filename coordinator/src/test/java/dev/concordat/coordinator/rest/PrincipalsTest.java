@@ -16,12 +16,14 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests over HTTP which principal may act on which transaction. */
 @SequentialApplicationTests
+@Tag("regular")
 class PrincipalsTest {
 
     private static final String LIST =

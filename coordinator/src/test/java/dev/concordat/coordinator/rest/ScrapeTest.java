@@ -20,11 +20,13 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data that a node exposes to Prometheus and the flight recorder. */
 @SequentialApplicationTests
+@Tag("regular")
 class ScrapeTest {
 
     @TempDir

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("long")
+@Tag("randomized")
 class SimulationMutantTest {
 
     private static final int MAX_SEEDS = 100_000;

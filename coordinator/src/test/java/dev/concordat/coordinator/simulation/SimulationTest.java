@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * that wait; {@code -Dsimulation.threads=N} changes that.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("randomized")
 class SimulationTest {
 
     /** The number of seeds in CI. With fewer, even common coverage goals may be missed. */

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that the protocol model satisfies every property, and that no property holds vacuously. The runs are
  * sequential, which leaves a core to the modules that are built concurrently.
  */
+@Tag("randomized")
+@Tag("regular")
 class ModelTest {
 
     /** Actions that only broken rules enable; they are not part of the protocol. */

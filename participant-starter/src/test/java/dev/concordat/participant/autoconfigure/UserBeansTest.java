@@ -24,6 +24,7 @@ import org.springframework.context.annotation.Bean;
 /** Checks that the starter's beans back off for the application's own. */
 @AnalyzeClasses(packages = "dev.concordat.participant", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("lint")
+@ArchTag("regular")
 class UserBeansTest {
 
     /** Beans of a public type that never back off, with the reason. */

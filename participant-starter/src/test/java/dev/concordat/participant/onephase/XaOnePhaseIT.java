@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests one-phase commit in MariaDB or MySQL. */
 @Tag("long")
+@Tag("mysql")
 class XaOnePhaseIT extends OnePhaseContract {
 
     XaOnePhaseIT() throws IOException {

@@ -24,11 +24,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests reading a real MariaDB or MySQL server, under the URLs of both drivers. */
+@Tag("mysql")
 class MySqlReaderIT {
 
     private static final Path FENCE =

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
  * stand in for a busy machine, so that many starts take several terms.
  */
 @EnabledIfSystemProperty(named = "randomized", matches = "true")
+@Tag("randomized")
+@Tag("regular")
 class ColdStartSoakTest {
 
     private static final int STARTS = Integer.getInteger("cold.starts", 200);

@@ -37,8 +37,10 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("regular")
 class CoordinatorStateMachineTest {
 
     private static final Instant NOW = Instant.ofEpochMilli(1_790_000_000_000L);

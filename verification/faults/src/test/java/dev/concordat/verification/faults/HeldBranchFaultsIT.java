@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * all cases, and CI a selection.
  */
 @Tag("long")
+@Tag("crash")
 class HeldBranchFaultsIT {
 
     private static final boolean FULL = !System.getProperty("crash.ways", "").isEmpty();

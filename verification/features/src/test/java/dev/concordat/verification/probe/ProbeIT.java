@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * Every row must match its decision, nothing may be prepared 10 s later, and no update may be lost.
  */
 @Tag("long")
+@Tag("randomized")
 class ProbeIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeIT.class);

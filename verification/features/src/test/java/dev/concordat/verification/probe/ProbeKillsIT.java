@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * decision, and nothing may stay prepared or held open for more than 30 s.
  */
 @Tag("exhaustive")
+@Tag("kills")
+@Tag("probe")
 class ProbeKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeKillsIT.class);

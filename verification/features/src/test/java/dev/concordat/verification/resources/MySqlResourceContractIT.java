@@ -25,6 +25,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the SPI's contract against XA transactions, alternating between two instances that use different drivers. */
 @Tag("long")
+@Tag("mysql")
 class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantResource> {
 
     private static final Database DATABASE = MySqlServer.shared().createDatabase();

@@ -49,6 +49,7 @@ import tools.jackson.databind.JsonNode;
  * leader, the second cluster and a called service in turn, {@code sagas.kills} times in all.
  */
 @Tag("exhaustive")
+@Tag("kills")
 class SagaKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(SagaKillsIT.class);

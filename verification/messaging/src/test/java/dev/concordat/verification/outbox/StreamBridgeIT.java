@@ -32,6 +32,7 @@ import org.springframework.messaging.support.MessageBuilder;
 /** Sends through Spring Cloud Stream, and restarts the service before its messages are published. */
 @Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("rabbitmq")
 class StreamBridgeIT {
 
     private static final String STREAM = "--spring.cloud.stream.";

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.TestFactory;
  * context spans the JVM.
  */
 @Tag("long")
+@Tag("randomized")
+@Tag("services")
 class GeneratedServicesIT {
 
     /** After this many failures in a row, the service itself is taken to be broken. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Test;
  * report warm-up as growth. Samples, class histograms and logs are written to {@code verification/soak/target/soak-*}.
  * With {@code -Dsoak.key-retention=off} the test must fail.
  */
+@Tag("soak")
 class SoakIT {
 
     @Test

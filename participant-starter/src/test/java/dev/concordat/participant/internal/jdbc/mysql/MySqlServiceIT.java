@@ -33,6 +33,7 @@ import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests whole services: their startup, their migrations, and several products in one transaction. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("mysql")
 class MySqlServiceIT {
 
     private static final String NOTE = "create table note (text varchar(64) primary key)";

@@ -9,9 +9,11 @@ import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the round trips of a conversation on MariaDB or MySQL. */
+@Tag("mysql")
 class XaConversationCostIT extends ConversationCostContract {
 
     private final RoundTripCounter wire =

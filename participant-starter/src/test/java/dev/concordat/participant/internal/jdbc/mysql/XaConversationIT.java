@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -35,6 +36,7 @@ import org.springframework.dao.DuplicateKeyException;
 @ParameterizedClass
 @EnumSource(MySqlDriver.class)
 @Timeout(120)
+@Tag("mysql")
 class XaConversationIT {
 
     private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();

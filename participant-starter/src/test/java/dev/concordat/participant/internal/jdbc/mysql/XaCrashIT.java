@@ -36,6 +36,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests crashes and disconnects, on a server of its own with a binary log. {@code -Dxa.races} sets the number of races. */
 @Tag("long")
+@Tag("mysql")
 class XaCrashIT {
 
     private static final LocalMySql SERVER =
@@ -81,6 +82,7 @@ class XaCrashIT {
 
     /** Resetting a connection that still holds its prepared branch makes MariaDB lose the next XA COMMIT. */
     @Test
+    @Tag("mariadb")
     void commitThatMariaDbOnlyReportsIsRetriedUntilItIsReal() throws SQLException {
         assumeTrue(SERVER.isMariaDb());
         BranchKey key = newKey("1");

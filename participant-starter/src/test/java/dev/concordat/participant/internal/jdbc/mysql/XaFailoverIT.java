@@ -29,6 +29,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @Tag("long")
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("mysql")
 class XaFailoverIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,6 +49,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @EnumSource(MySqlDriver.class)
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("mysql")
 class XaPhaseTwoIT {
 
     private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();

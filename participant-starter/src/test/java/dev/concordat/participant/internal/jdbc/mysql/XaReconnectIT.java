@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.springframework.dao.DuplicateKeyException;
 
 /** Tests a driver that reconnects in a branch and replays its statements, XA START included. */
 @Timeout(120)
+@Tag("mysql")
 class XaReconnectIT {
 
     private final MySqlServer server = MySqlServer.shared();

@@ -47,6 +47,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 @Tag("exhaustive")
 @Timeout(600)
+@Tag("mysql")
 class XaSharedServerIT {
 
     private static final LocalMySql SERVER = LocalMySql.start("--log-bin", "--sync-binlog=1");

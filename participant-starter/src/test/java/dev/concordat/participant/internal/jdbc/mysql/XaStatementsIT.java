@@ -53,6 +53,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @EnumSource(MySqlDriver.class)
 @Timeout(120)
 @Tag("long")
+@Tag("mysql")
 class XaStatementsIT {
 
     private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();

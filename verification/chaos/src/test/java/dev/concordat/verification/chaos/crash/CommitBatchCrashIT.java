@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("crash")
 class CommitBatchCrashIT {
 
     /** The starter batches commits only while more than four are in flight. */

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * expression.
  */
 @Tag("long")
+@Tag("crash")
 class CrashMatrixIT {
 
     /** Long enough for processes to start on a busy machine. */

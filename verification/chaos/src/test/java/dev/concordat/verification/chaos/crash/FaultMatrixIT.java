@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * unless a name or parameter says otherwise. The slow ones are tagged {@code exhaustive}.
  */
 @Tag("long")
+@Tag("crash")
 class FaultMatrixIT {
 
     private static CrashFixture crashFixture;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * balances must match it.
  */
 @Tag("exhaustive")
+@Tag("crash")
 class HistoryIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@link FaultMatrixIT}. The test takes minutes, so a default build skips it.
  */
 @EnabledIfSystemProperty(named = "crash.ways", matches = "all")
+@Tag("crash")
 class NegativeControlsIT {
 
     private static final Duration RETENTION = Duration.ofSeconds(8);

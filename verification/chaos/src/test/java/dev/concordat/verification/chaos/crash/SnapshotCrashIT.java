@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("crash")
 class SnapshotCrashIT {
 
     private final CrashFixture fixture = SharedCrashFixture.get();

@@ -44,6 +44,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("crash")
 class SoleWriterCrashIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -41,6 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
+@Tag("randomized")
 class WebFuzzTest {
 
     private static final String ID = "01ARYZ6S41ZZZZZZZZZZZZZZZZ";
