@@ -7,6 +7,8 @@ updates:
     groups:
       patches:
         update-types: [patch]
+        # The coordinator overrides parts of Ratis, so each update needs the checks in log/raft/package-info.java.
+        exclude-patterns: ["org.apache.ratis:*"]
     ignore:
       # Several modules stay on one line of Spring Boot in order to test it.
       - dependency-name: org.springframework.*

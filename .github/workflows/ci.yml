@@ -14,6 +14,11 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [coordinator, starter, verification, chaos, lra, newcomer]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # .ci/run installs Debian's packages, and its fault tests create network namespaces and loop devices.
@@ -24,6 +29,9 @@ jobs:
       DEBIAN_FRONTEND: noninteractive
       LANG: C.UTF-8
     steps:
+      # The runner mounts its Docker socket into the job's container. With it, the tests would start their databases with
+      # Testcontainers, which only the tests in .ci/containers are known to work with.
+      - run: umount /var/run/docker.sock && rm /var/run/docker.sock
       - run: apt-get update -q && apt-get install -y -q ca-certificates git maven procps
       - uses: actions/checkout@v5
         with:
@@ -37,11 +45,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.part }}
           path: |
             **/target/*-reports
             **/target/*-logs
