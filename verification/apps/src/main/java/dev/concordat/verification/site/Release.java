@@ -15,8 +15,8 @@ import org.springframework.core.io.FileSystemResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * The jars of a released version, built from the Git history of this repository. They are kept in {@code target/release-jars}, so
- * each version is built once.
+ * The jars of a released version, built from the Git history of this repository. They are kept in the local Maven
+ * repository, so each release is built once per machine. Those of any other commit are kept in {@code target}.
  */
 public record Release(Path directory) {
 
@@ -33,9 +33,13 @@ public record Release(Path directory) {
 
     /** Builds a release, such as 0.4, or a commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
     public static Release of(String version) throws IOException, InterruptedException {
-        String commit =
-                load(REPOSITORY.resolve("verification/releases.properties")).getProperty(version, version);
-        Release release = new Release(Path.of("target/release-jars", commit).toAbsolutePath());
+        Properties releases = load(REPOSITORY.resolve("verification/releases.properties"));
+        String commit = releases.getProperty(version, version);
+        String local = System.getProperty("maven.repo.local");
+        Path cache = local != null && releases.containsKey(version)
+                ? Path.of(local, ".cache", "concordat-releases")
+                : Path.of("target/release-jars");
+        Release release = new Release(cache.resolve(commit).toAbsolutePath());
         if (!Files.exists(release.directory)) {
             release.build(commit);
         }
