@@ -25,7 +25,6 @@
   <modules>
     <module>protocol</module>
     <module>db-migrations</module>
-    <module>docs/spec</module>
     <module>participant-starter/version-check</module>
     <module>participant-starter/core</module>
     <module>participant-starter/outbox</module>
@@ -34,8 +33,10 @@
     <module>participant-starter/boot3</module>
     <module>participant-starter/bom</module>
     <module>coordinator</module>
-    <module>sample-bank</module>
+    <!-- Also lists sample-bank, because the same builds leave out both. -->
     <module>verification</module>
+    <!-- Last, so that the model checker does not delay the modules that all others wait for. -->
+    <module>docs/spec</module>
   </modules>
 
   <properties>
@@ -77,25 +78,33 @@
          state. Maven's own JVM scans the classes to distribute them, so this works only for modules compiled for Java
          17. -->
     <it.forks>1</it.forks>
-    <!-- The JUnit tags that this build leaves out; see the profiles of the same names. A method tagged smoke runs
-         although its class is tagged long. -->
-    <tags.excluded>long &amp; !smoke,exhaustive${lint.excluded}</tags.excluded>
-    <!-- The tests tagged lint analyse the code without running it, so the profiles quick and lint include them. -->
-    <lint.excluded>,lint</lint.excluded>
+    <!-- The JUnit tags that this build selects (empty for all) and leaves out; CONTRIBUTING.md lists them. A method
+         tagged smoke runs although its class is tagged long. -->
+    <tags.included></tags.included>
+    <tags.excluded>long &amp; !smoke,exhaustive,soak,lint</tags.excluded>
+    <it.included>${tags.included}</it.included>
     <it.excluded>${tags.excluded}</it.excluded>
+    <unit.included>${tags.included}</unit.included>
     <unit.excluded>${tags.excluded}</unit.excluded>
-    <it.groups></it.groups>
     <simulation.seeds>100</simulation.seeds>
     <!-- Empty for each fuzz test's own number. -->
     <fuzz.inputs>300</fuzz.inputs>
     <!-- Whether the sample and the coordinator of verification/apps start without the AOT caches of a training run. -->
     <training.skip>true</training.skip>
-    <!-- Profiles that are run with -q set this to false, which prints each module's name. -->
-    <progress.skip>true</progress.skip>
     <unit.forks>1</unit.forks>
     <!-- How long the coordinators are unreachable in RestartWithMigrationIT. -->
     <away.millis>2000</away.millis>
     <history.transactions>1000</history.transactions>
+    <!-- The probe's number of plans. With killed processes: probe.kills.runs plans, and at most one kill per probe.kills
+         of them. -->
+    <probe.runs>40</probe.runs>
+    <probe.kills>4</probe.kills>
+    <probe.kills.runs>24</probe.kills.runs>
+    <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
+    <services.count></services.count>
+    <!-- How many services of the fixed set run; empty for all. The first ones cover the most pairs. -->
+    <services.limit>8</services.limit>
+    <protobuf.incremental>false</protobuf.incremental>
     <!-- So that -Dtest= and -Dit.test= may name a test of one module only. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -427,6 +436,7 @@
           <configuration>
             <argLine>${test.jvm} ${unit.jvm}</argLine>
             <forkCount>${unit.forks}</forkCount>
+            <groups>${unit.included}</groups>
             <excludedGroups>${unit.excluded}</excludedGroups>
             <systemPropertyVariables>
               <simulation.seeds>${simulation.seeds}</simulation.seeds>
@@ -453,7 +463,7 @@
           <configuration>
             <argLine>${test.jvm} ${it.jvm}</argLine>
             <forkCount>${it.forks}</forkCount>
-            <groups>${it.groups}</groups>
+            <groups>${it.included}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
             <systemPropertyVariables>
               <away.millis>${away.millis}</away.millis>
@@ -560,7 +570,7 @@
           <useJdk>Never</useJdk>
         </configuration>
       </plugin>
-      <!-- Maven's -q hides its own log, but not the output of a child process. -->
+      <!-- Shows the progress of a build with -q, which hides Maven's own log, but not the output of a child process. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -573,7 +583,6 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${progress.skip}</skip>
               <executable>echo</executable>
               <arguments>
                 <argument>Building ${project.name}</argument>
@@ -601,6 +610,8 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <!-- This module has another parent. -->
+              <include>participant-starter/boot3/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
@@ -625,7 +636,6 @@
     <profile>
       <id>demo</id>
       <properties>
-        <progress.skip>false</progress.skip>
         <maven.test.skip>true</maven.test.skip>
         <javac.lint>none</javac.lint>
         <javac.doclint>none</javac.doclint>
@@ -634,14 +644,6 @@
       <build>
         <defaultGoal>verify</defaultGoal>
       </build>
-    </profile>
-    <!-- mvn -q -Dmaven.test.skip install: builds only the artifacts. -->
-    <profile>
-      <id>artifacts</id>
-      <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
-      <properties>
-        <progress.skip>false</progress.skip>
-      </properties>
     </profile>
     <!-- mvn -Prelease -DaltDeploymentRepository=ID::URL deploy: publishes the artifacts with their sources and Javadoc. -->
     <profile>
@@ -665,12 +667,15 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -DskipTests package: compiles every module and its tests. -->
+    <!-- mvn -Plint verify: runs the format check, Error Prone and NullAway on all code, as CI does. -->
     <profile>
-      <id>compile-all</id>
-      <activation><property><name>skipTests</name></property></activation>
+      <id>lint</id>
       <properties>
+        <tags.excluded>long &amp; !smoke,exhaustive,soak</tags.excluded>
         <long.skip>false</long.skip>
+        <spotless.check.skip>false</spotless.check.skip>
+        <main.checks>${error-prone}</main.checks>
+        <test.checks>${error-prone}</test.checks>
       </properties>
     </profile>
     <!-- mvn -Pquick test: the format check, Error Prone and NullAway on main code, and the in-memory tests with few seeds;
@@ -678,12 +683,14 @@
     <profile>
       <id>quick</id>
       <properties>
-        <progress.skip>false</progress.skip>
+        <tags.excluded>regular,long &amp; !smoke,exhaustive</tags.excluded>
         <skipITs>true</skipITs>
         <long.skip>false</long.skip>
         <spotless.check.skip>false</spotless.check.skip>
         <main.checks>${error-prone}</main.checks>
-        <lint.excluded></lint.excluded>
+        <!-- Regenerating the Protobuf classes forces a full recompilation. After renaming a message, build without this
+             profile. -->
+        <protobuf.incremental>true</protobuf.incremental>
       </properties>
       <build>
         <plugins>
@@ -694,44 +701,20 @@
               <systemPropertyVariables>
                 <concordat.seeds>200</concordat.seeds>
               </systemPropertyVariables>
-              <excludes>
-                <exclude>**/ModelTest.java</exclude>
-                <exclude>**/*MutantTest.java</exclude>
-                <exclude>**/log/raft/*Test.java</exclude>
-                <exclude>**/rest/*Test.java</exclude>
-                <exclude>**/*ApplicationTest.java</exclude>
-                <exclude>**/LocalPostgresTest.java</exclude>
-                <!-- These tests wait in real time, measure memory, or start an application context for each test. -->
-                <exclude>**/PrepareRoundTest.java</exclude>
-                <exclude>**/UndeliveredMemoryTest.java</exclude>
-                <exclude>**/SlicesTest.java</exclude>
-                <exclude>**/UserBeansTest.java</exclude>
-                <exclude>**/CacheLocksTest.java</exclude>
-              </excludes>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Plint verify: runs the format check, Error Prone and NullAway on all code, as CI does. -->
-    <profile>
-      <id>lint</id>
-      <properties>
-        <test.checks>${error-prone}</test.checks>
-        <spotless.check.skip>false</spotless.check.skip>
-        <main.checks>${error-prone}</main.checks>
-        <lint.excluded></lint.excluded>
-        <long.skip>false</long.skip>
-      </properties>
-    </profile>
-
     <!-- mvn -Plong verify: what CI runs. Adds the tests that wait for elections or that kill, upgrade and restore
          processes, the variants of behaviour that the regular build covers, and more seeds. -->
     <profile>
       <id>long</id>
       <properties>
         <training.skip>false</training.skip>
-        <tags.excluded>exhaustive</tags.excluded>
+        <tags.excluded>exhaustive,soak</tags.excluded>
+        <!-- The second batch of 50 plans includes a restart. -->
+        <probe.runs>100</probe.runs>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
         <long.skip>false</long.skip>
@@ -743,18 +726,31 @@
       <id>exhaustive</id>
       <properties>
         <training.skip>false</training.skip>
-        <tags.excluded></tags.excluded>
+        <tags.excluded>soak</tags.excluded>
+        <services.limit></services.limit>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
         <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
-    <!-- A test that is named with -Dit.test or -Dtest runs even if its tag is normally excluded. -->
+    <!-- mvn -Dgroups=TAG verify: only the tests that match a tag expression, even if they are normally left out. -->
+    <profile>
+      <id>tagged</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties>
+        <tags.included>${groups}</tags.included>
+        <tags.excluded></tags.excluded>
+        <long.skip>false</long.skip>
+        <tests.totals-only>false</tests.totals-only>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dit.test or -Dtest runs whatever its tags are. -->
     <profile>
       <id>named</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
+        <it.included></it.included>
         <it.excluded></it.excluded>
         <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
@@ -764,6 +760,7 @@
       <id>named-unit</id>
       <activation><property><name>test</name></property></activation>
       <properties>
+        <unit.included></unit.included>
         <unit.excluded></unit.excluded>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
@@ -781,15 +778,18 @@
       <properties>
         <!-- Runs that take hours benefit from the C2 compiler. -->
         <unit.jvm>-XX:+UseSerialGC</unit.jvm>
-        <test>SimulationTest,SimulationMutantTest,ModelTest,DecoderFuzzTest,EndpointFuzzTest,HeaderFuzzTest,WebFuzzTest,ColdStartSoakTest</test>
+        <tags.included>randomized</tags.included>
+        <tags.excluded></tags.excluded>
         <simulation.seeds>1000000</simulation.seeds>
         <simulation.threads>2</simulation.threads>
         <fuzz.inputs>1000000</fuzz.inputs>
-        <it.test>ProbeIT,GeneratedServicesIT,RestartWithMigrationIT</it.test>
-        <tags.excluded></tags.excluded>
+        <training.skip>false</training.skip>
+        <probe.runs>5000</probe.runs>
+        <probe.kills>20</probe.kills>
+        <probe.kills.runs>5000</probe.kills.runs>
+        <services.count>200</services.count>
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
         <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
@@ -830,39 +830,17 @@
       <properties>
         <skip.unit.tests>true</skip.unit.tests>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,CommitBatchCrashIT,SnapshotCrashIT,SoleWriterCrashIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT,HeldBranchFaultsIT</it.test>
-        <it.excluded></it.excluded>
+        <tags.included>crash</tags.included>
+        <tags.excluded></tags.excluded>
         <long.skip>false</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-      </properties>
-    </profile>
-    <!-- mvn -Psoak -pl verification/soak -am verify: builds without other tests, then runs the soak test. -->
-    <profile>
-      <id>soak</id>
-      <properties>
-        <skip.unit.tests>true</skip.unit.tests>
-        <it.test>SoakIT</it.test>
-        <long.skip>false</long.skip>
-        <tests.totals-only>false</tests.totals-only>
-        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-      </properties>
-    </profile>
-    <!-- mvn -Pmysql -Dtest.mysql=DIR verify: the tests of the MySQL dialect against an installed server; see .ci/release. -->
-    <profile>
-      <id>mysql</id>
-      <properties>
-        <skip.unit.tests>true</skip.unit.tests>
-        <it.test>Xa*IT,MySql*IT</it.test>
-        <it.excluded></it.excluded>
-        <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
     <!-- mvn -q -Pbenchmark verify: builds without tests, then runs the benchmarks that -Dit.test names. -->
     <profile>
       <id>benchmark</id>
       <properties>
-        <progress.skip>false</progress.skip>
         <maven.test.skip>true</maven.test.skip>
         <long.skip>true</long.skip>
         <tests.totals-only>false</tests.totals-only>
@@ -873,7 +851,6 @@
     <profile>
       <id>chaos</id>
       <properties>
-        <progress.skip>false</progress.skip>
         <maven.test.skip>true</maven.test.skip>
         <long.skip>true</long.skip>
       </properties>

@@ -13,7 +13,6 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <protobuf.incremental>false</protobuf.incremental>
     <!-- Patch releases that are newer than Spring Boot's. Remove each when Spring Boot has caught up. -->
     <jackson-bom.version>3.1.10</jackson-bom.version>
     <jackson-2-bom.version>2.21.10</jackson-2-bom.version>
@@ -338,14 +337,6 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Regenerating the Protobuf classes forces a full recompilation. After renaming a message, build without this
-         profile. -->
-    <profile>
-      <id>quick</id>
-      <properties>
-        <protobuf.incremental>true</protobuf.incremental>
-      </properties>
-    </profile>
     <!-- .ci/run sets the variable so that its later builds keep the jar and its AOT caches. -->
     <profile>
       <id>reuse</id>

@@ -10,6 +10,13 @@
   <artifactId>concordat-sample-bank</artifactId>
   <packaging>pom</packaging>
   <name>Concordat :: sample-bank</name>
+  <modules>
+    <module>common</module>
+    <module>bank</module>
+    <module>transfer</module>
+    <module>demo</module>
+  </modules>
+
   <properties>
     <!-- The tests are not in the regular build. -->
     <maven.test.skip>${long.skip}</maven.test.skip>
@@ -25,32 +32,4 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
-
-  <profiles>
-    <profile>
-      <id>all-modules</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
-      <modules>
-        <module>common</module>
-        <module>bank</module>
-        <module>transfer</module>
-        <module>demo</module>
-      </modules>
-    </profile>
-    <profile>
-      <id>benchmark</id>
-      <modules>
-        <module>common</module>
-        <module>bank</module>
-        <module>transfer</module>
-      </modules>
-    </profile>
-    <!-- These switch the default profile off. -->
-    <profile>
-      <id>quick</id>
-    </profile>
-    <profile>
-      <id>release</id>
-    </profile>
-  </profiles>
 </project>

@@ -20,7 +20,7 @@
 
   <build>
     <plugins>
-      <!-- Formats the module lra, which has no parent and is not in the default build. -->
+      <!-- Formats the module lra, which has no parent and is built separately. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -40,6 +40,7 @@
       <id>all-modules</id>
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
+        <module>../sample-bank</module>
         <module>stack</module>
         <module>apps</module>
         <module>boot-3.5</module>
@@ -62,6 +63,7 @@
     <profile>
       <id>benchmark</id>
       <modules>
+        <module>../sample-bank</module>
         <module>stack</module>
         <module>benchmark/seata-server</module>
         <module>benchmark</module>
@@ -71,14 +73,8 @@
     <profile>
       <id>demo</id>
       <modules>
+        <module>../sample-bank</module>
         <module>stack</module>
-      </modules>
-    </profile>
-    <!-- Needs the coordinator's jar; see docs/features/lra.md. -->
-    <profile>
-      <id>lra</id>
-      <modules>
-        <module>lra</module>
       </modules>
     </profile>
     <!-- These switch the default profile off. -->

@@ -21,7 +21,6 @@
   <scm><url/></scm>
   <properties>
     <java.version>17</java.version>
-    <spotless.check.skip>true</spotless.check.skip>
     <!-- The tests are in verification/boot-3.5; -Dtest= must not fail here. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
@@ -92,29 +91,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.0.0</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>2.80.0</version>
-            </palantirJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <executions>
@@ -128,27 +104,6 @@
     </plugins>
   </build>
   <profiles>
-    <!-- The demo does not use this module. -->
-    <profile>
-      <id>demo</id>
-      <properties>
-        <maven.main.skip>true</maven.main.skip>
-        <maven.test.skip>true</maven.test.skip>
-        <maven.source.skip>true</maven.source.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>lint</id>
-      <properties>
-        <spotless.check.skip>false</spotless.check.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>quick</id>
-      <properties>
-        <spotless.check.skip>false</spotless.check.skip>
-      </properties>
-    </profile>
     <profile>
       <id>release</id>
       <properties>

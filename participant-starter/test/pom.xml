@@ -60,13 +60,4 @@
       <scope>provided</scope>
     </dependency>
   </dependencies>
-  <profiles>
-    <!-- The demo does not use this module. -->
-    <profile>
-      <id>demo</id>
-      <properties>
-        <maven.main.skip>true</maven.main.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

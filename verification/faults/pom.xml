@@ -39,15 +39,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- A named test may restart many coordinators. -->
-    <profile>
-      <id>named</id>
-      <activation><property><name>it.test</name></property></activation>
-      <properties>
-        <training.skip>false</training.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

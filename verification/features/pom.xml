@@ -12,13 +12,9 @@
   <description>Tests of the features with small applications and a real coordinator, and the atomicity probe</description>
 
   <properties>
-    <!-- The probe: the seed of a single plan, or the number of plans and the first seed. -->
+    <!-- The probe: the seed of a single plan, or the first seed. The root POM has the numbers of plans. -->
     <probe.seed></probe.seed>
-    <probe.runs>40</probe.runs>
     <probe.first>1</probe.first>
-    <!-- The probe with killed processes: probe.kills.runs plans, with at most one kill per probe.kills of them. -->
-    <probe.kills>4</probe.kills>
-    <probe.kills.runs>24</probe.kills.runs>
   </properties>
 
   <dependencies>
@@ -158,32 +154,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The second batch of 50 plans includes a restart. -->
-    <profile>
-      <id>long</id>
-      <properties>
-        <probe.runs>100</probe.runs>
-      </properties>
-    </profile>
-    <!-- mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify: only the probe, with thousands of plans. -->
-    <profile>
-      <id>randomized</id>
-      <properties>
-        <training.skip>false</training.skip>
-        <probe.runs>5000</probe.runs>
-        <probe.kills>20</probe.kills>
-        <probe.kills.runs>5000</probe.kills.runs>
-      </properties>
-    </profile>
-    <!-- A named test may restart many coordinators. -->
-    <profile>
-      <id>named</id>
-      <activation><property><name>it.test</name></property></activation>
-      <properties>
-        <training.skip>false</training.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>

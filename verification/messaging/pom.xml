@@ -158,24 +158,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Also runs the tests that need the rabbitmq-server package. -->
-    <profile>
-      <id>rabbitmq</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <test.rabbitmq>true</test.rabbitmq>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

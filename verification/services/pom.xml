@@ -14,10 +14,6 @@
   <properties>
     <!-- The tests are not in the regular build. -->
     <maven.test.skip>${long.skip}</maven.test.skip>
-    <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
-    <services.count></services.count>
-    <!-- How many services of the fixed set run; empty for all. The first ones cover the most pairs. -->
-    <services.limit>8</services.limit>
   </properties>
 
   <dependencies>
@@ -164,19 +160,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>exhaustive</id>
-      <properties>
-        <services.limit></services.limit>
-      </properties>
-    </profile>
-    <profile>
-      <id>randomized</id>
-      <properties>
-        <services.count>200</services.count>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs against a Consul agent, read by Spring Cloud Consul. {@code -Ddiscovery.consul} names the binary. */
-@EnabledIfSystemProperty(named = "discovery.consul", matches = ".+", disabledReason = "needs -Pconsul")
+@EnabledIfSystemProperty(named = "discovery.consul", matches = ".+", disabledReason = "needs -Ddiscovery.consul=consul")
 @Tag("consul")
 class ConsulIT extends RegistryContract {
 

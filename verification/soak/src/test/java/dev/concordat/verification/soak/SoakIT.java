@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs all features with retentions of seconds while processes restart. Only the profile {@code soak} runs it.
+ * Runs all features with retentions of seconds while processes restart. It runs only if its tag or name is selected.
  *
  * <pre>
- * mvn -Psoak -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
+ * mvn -Dgroups=soak -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
  * </pre>
  *
  * <p>{@code SoakIT} runs a {@link Deployment}: the sample, and two services with the features that it lacks. They have
