@@ -18,7 +18,6 @@ import org.springframework.util.ClassUtils;
  */
 record Setting(String name, String type, @Nullable String defaultValue) {
 
-    private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^a-z0-9]");
     private static final Pattern PATH = Pattern.compile(".*(-file|-dir|\\.from)");
 
     /** Trims the value of a text property, and expands {@code ~} in a path. Passwords can contain blanks and are kept. */
@@ -31,7 +30,14 @@ record Setting(String name, String type, @Nullable String defaultValue) {
 
     /** The lower-case letters and digits of a key, which all its spellings have in common. */
     static String normalize(String key) {
-        return NOT_ALPHANUMERIC.matcher(key.toLowerCase(Locale.ROOT)).replaceAll("");
+        char[] letters = key.toLowerCase(Locale.ROOT).toCharArray();
+        int length = 0;
+        for (char c : letters) {
+            if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
+                letters[length++] = c;
+            }
+        }
+        return new String(letters, 0, length);
     }
 
     /** The name as an environment variable. */
