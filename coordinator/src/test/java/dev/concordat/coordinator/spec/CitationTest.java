@@ -24,9 +24,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Checks that every citation in code and documentation resolves within this repository. */
 @Tag("lint")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CitationTest {
 
     private static final Path ROOT =
@@ -95,6 +97,9 @@ class CitationTest {
 
     /** Matches a document with a name in capitals, such as README.md. */
     private static final Pattern DOCUMENT = Pattern.compile("\\b[A-Z]+\\.md\\b");
+
+    /** Shared by the tests, because extracting the comments takes most of their time. */
+    private final Map<Path, String> prose = new HashMap<>();
 
     @Test
     void everyNameThatIsCitedIsDefined() throws IOException {
@@ -274,8 +279,17 @@ class CitationTest {
         return names;
     }
 
+    private String citing(Path file) throws IOException {
+        String text = prose.get(file);
+        if (text == null) {
+            text = readProse(file);
+            prose.put(file, text);
+        }
+        return text;
+    }
+
     /** Returns the text to scan. For Java that is only the prose, because tests use names such as N1 for peers. */
-    private static String citing(Path file) throws IOException {
+    private static String readProse(Path file) throws IOException {
         String text = Files.readString(file);
         if (!file.toString().endsWith(".java")) {
             return text;
