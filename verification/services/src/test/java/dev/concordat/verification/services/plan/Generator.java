@@ -19,12 +19,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Derives a service and its plans from a seed. */
@@ -77,6 +75,7 @@ public final class Generator {
         Threading threading = random.nextInt(3) == 0 ? Threading.CALLER : pick(Threading.values());
         ValueKind values = service.usesJpa() && random.nextBoolean() ? ValueKind.ENTITY : pick(ValueKind.values());
         Ending ending = ending();
+        Action[] actions = actions(features);
         return Stream.generate(() -> new Plan(
                         features,
                         threading,
@@ -85,7 +84,7 @@ public final class Generator {
                         pick(Style.values()),
                         random.nextBoolean() ? Repeat.OVERLAPPING : pick(Repeat.values()),
                         subset(Option.values()),
-                        steps(features, threading)))
+                        steps(actions, threading)))
                 .limit(ATTEMPTS)
                 .filter(plan -> new Grammar(service, plan).isValid())
                 .findFirst()
@@ -117,8 +116,8 @@ public final class Generator {
                 .toArray(Ending[]::new));
     }
 
-    private List<Step> steps(Set<Feature> features, Threading threading) {
-        Action[] actions = Arrays.stream(Action.values())
+    private static Action[] actions(Set<Feature> features) {
+        return Arrays.stream(Action.values())
                 .filter(action -> switch (action) {
                     case READ -> true;
                     case INSERT, DEPOSIT, PREFETCH -> !features.contains(Feature.CONSISTENT_READ);
@@ -126,22 +125,32 @@ public final class Generator {
                     case RESERVE, FIND_OR_RESERVE -> features.contains(Feature.TCC) || features.contains(Feature.SAGA);
                 })
                 .toArray(Action[]::new);
-        return Stream.generate(() -> new Step(
-                        pick(actions),
-                        random.nextInt(3) == 0 ? Route.LOCAL : pick(Route.values()),
-                        random.nextBoolean() ? 0 : random.nextInt(Step.CUSTOMERS),
-                        threading != Threading.CALLER && random.nextBoolean()))
-                .limit(random.nextInt(4) + random.nextInt(4))
-                .toList();
+    }
+
+    /** Runs millions of times when the fixed suites are selected, and so avoids streams. */
+    private List<Step> steps(Action[] actions, Threading threading) {
+        List<Step> steps = new ArrayList<>();
+        for (int left = random.nextInt(4) + random.nextInt(4); left > 0; left--) {
+            steps.add(new Step(
+                    pick(actions),
+                    random.nextInt(3) == 0 ? Route.LOCAL : pick(Route.values()),
+                    random.nextBoolean() ? 0 : random.nextInt(Step.CUSTOMERS),
+                    threading != Threading.CALLER && random.nextBoolean()));
+        }
+        return steps;
     }
 
     private <T> T pick(T[] values) {
         return values[random.nextInt(values.length)];
     }
 
-    private <T> Set<T> subset(T[] values) {
-        return Arrays.stream(values)
-                .filter(value -> random.nextBoolean())
-                .collect(Collectors.toCollection(HashSet::new));
+    private <T extends Enum<T>> Set<T> subset(T[] values) {
+        Set<T> subset = EnumSet.noneOf(values[0].getDeclaringClass());
+        for (T value : values) {
+            if (random.nextBoolean()) {
+                subset.add(value);
+            }
+        }
+        return subset;
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.verification.services.plan;
 import dev.concordat.verification.services.plan.Step.Action;
 import dev.concordat.verification.services.plan.Step.Route;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -105,9 +106,15 @@ public record Plan(
     }
 
     public Plan {
-        features = Collections.unmodifiableSet(new TreeSet<>(features));
-        options = Collections.unmodifiableSet(new TreeSet<>(options));
+        features = sortedCopy(features, Feature.class);
+        options = sortedCopy(options, Option.class);
         steps = List.copyOf(steps);
+    }
+
+    private static <T extends Enum<T>> Set<T> sortedCopy(Set<T> values, Class<T> type) {
+        Set<T> copy = EnumSet.noneOf(type);
+        copy.addAll(values);
+        return Collections.unmodifiableSet(copy);
     }
 
     public static Plan of(Threading threading, List<Step> steps) {
@@ -124,7 +131,12 @@ public record Plan(
     }
 
     public boolean hasStep(Predicate<Step> condition) {
-        return steps.stream().anyMatch(condition);
+        for (Step step : steps) {
+            if (condition.test(step)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the features that are attributes of the annotation. */
