@@ -8,6 +8,7 @@ import dev.concordat.participant.testapp.NotesApplication;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -184,9 +184,7 @@ class RestartWithMigrationIT {
         leavePreparedBranch();
         coordinator.respondWith(request -> respond(request, Duration.ZERO, "pending"));
         Path log = Files.createTempFile("coming-back", ".log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
+        List<String> command = ColdStart.java(
                 "-Xmx256m",
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -197,7 +195,7 @@ class RestartWithMigrationIT {
                 "--spring.datasource.password=" + database.password(),
                 "--concordat.coordinator.urls=" + coordinator.url(),
                 "--concordat.recovery.interval=50ms",
-                "--concordat.recovery.start-wait=100ms"));
+                "--concordat.recovery.start-wait=100ms");
         Stream.of(SchemaChange.SCRIPT.properties.split(" "))
                 .map(property -> "--" + property)
                 .forEach(command::add);

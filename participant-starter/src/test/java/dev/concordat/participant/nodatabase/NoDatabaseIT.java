@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.verification.support.ColdStart;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,10 +54,8 @@ class NoDatabaseIT {
         Path log = directory.resolve("log");
         HttpServer callee = callee();
         try (StubCoordinator coordinator = new StubCoordinator()) {
-            Process gateway = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
+            Process gateway = new ProcessBuilder(ColdStart.java(
+                            ColdStart.VERIFY_BYTECODE,
                             "-cp",
                             classPath(),
                             GatewayApplication.class.getName(),
@@ -64,7 +63,7 @@ class NoDatabaseIT {
                             "--server.address=127.0.0.1",
                             "--spring.application.name=gateway",
                             "--concordat.coordinator.urls=" + coordinator.url(),
-                            "--callee=http://127.0.0.1:" + callee.getAddress().getPort())
+                            "--callee=http://127.0.0.1:" + callee.getAddress().getPort()))
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();

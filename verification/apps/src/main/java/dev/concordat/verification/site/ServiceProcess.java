@@ -2,6 +2,7 @@ package dev.concordat.verification.site;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
@@ -30,7 +31,7 @@ public final class ServiceProcess {
     /** Starts the process without waiting. Its output goes to {@code target/site-logs}. */
     public static JavaProcess start(
             String name, Path jar, List<String> options, Map<String, String> settings, URI url, ProcessReaper leash) {
-        List<String> all = Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, Host.jvmOptions(), options)
+        List<String> all = Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, ColdStart.JVM_OPTIONS, Host.jvmOptions(), options)
                 .flatMap(List::stream)
                 .toList();
         JavaProcess process = new JavaProcess(

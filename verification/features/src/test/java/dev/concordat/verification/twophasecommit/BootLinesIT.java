@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
@@ -69,7 +70,12 @@ class BootLinesIT {
             processes.put(
                     line,
                     ServiceProcess.start(
-                            name, line.jar(directory.resolve(name)), List.of(), settings, url(line), leash));
+                            name,
+                            line.jar(directory.resolve(name)),
+                            List.of(ColdStart.VERIFY_BYTECODE),
+                            settings,
+                            url(line),
+                            leash));
         }
         processes.forEach((line, process) -> await(process.name() + " is ready; see " + process.log())
                 .atMost(ServiceProcess.LIMIT)

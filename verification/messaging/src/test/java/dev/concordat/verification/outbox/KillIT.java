@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
@@ -67,10 +68,7 @@ class KillIT {
     }
 
     private void start(String brokers) throws IOException {
-        service = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
+        service = new ProcessBuilder(ColdStart.java(
                         "-cp",
                         System.getProperty("java.class.path"),
                         Sender.class.getName(),
@@ -82,7 +80,7 @@ class KillIT {
                         "--spring.kafka.template.default-topic=" + topic,
                         "--spring.main.web-application-type=none",
                         "--concordat.timeout=15s",
-                        "--concordat.coordinator.urls=" + coordinator.url())
+                        "--concordat.coordinator.urls=" + coordinator.url()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -6,6 +6,7 @@ import static dev.concordat.verification.pools.ShopOnPool.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,12 +73,7 @@ class DynamicDataSourceRecoveryIT {
     }
 
     private static void runUntilItDies(List<String> arguments, Path log) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                RoutedShop.class.getName()));
+        List<String> command = ColdStart.java("-cp", System.getProperty("java.class.path"), RoutedShop.class.getName());
         command.addAll(arguments);
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -1,10 +1,10 @@
 package dev.concordat.verification.soak;
 
-import dev.concordat.verification.stack.ColdStart;
 import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LauncherJar;

@@ -1,6 +1,7 @@
 package dev.concordat.verification.stack;
 
 import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.FileMutex;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;

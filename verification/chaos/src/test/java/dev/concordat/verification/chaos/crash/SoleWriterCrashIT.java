@@ -9,6 +9,7 @@ import dev.concordat.verification.stack.Site;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LauncherJar;
@@ -100,7 +101,8 @@ class SoleWriterCrashIT {
                         name,
                         agent,
                         LauncherJar.write(directory.resolve(name + ".jar"), SoleWriterService.class),
-                        UnpackedJar.SMALL_JVM_OPTIONS,
+                        Stream.concat(UnpackedJar.SMALL_JVM_OPTIONS.stream(), ColdStart.JVM_OPTIONS.stream())
+                                .toList(),
                         arguments,
                         URI.create("http://127.0.0.1:" + port)),
                 stack.logs().resolve(name + ".log"),
