@@ -7,11 +7,12 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.verification.conversations.desk.Desk;
+import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Ports;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -202,7 +203,10 @@ class ClinicIT {
         Process instance = instance(clinic.settings("clinic-3", port));
         String address = "http://127.0.0.1:" + port + "/jdbc/owners";
         try {
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> status(address + "/0") == 404);
+            await().atMost(ServiceProcess.LIMIT)
+                    .failFast("the instance exited", () -> !instance.isAlive())
+                    .ignoreExceptions()
+                    .until(() -> status(address + "/0") == 404);
 
             assertThatThrownBy(() -> visits.inConversation(() -> {
                         create(pharmacy, "jpa", "Ada");
@@ -226,13 +230,8 @@ class ClinicIT {
     }
 
     private static Process instance(List<String> settings) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ClinicApplication.class.getName()));
+        List<String> command = ColdStart.java(
+                "-Xmx256m", "-cp", System.getProperty("java.class.path"), ClinicApplication.class.getName());
         command.addAll(settings);
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
