@@ -82,6 +82,17 @@
       <artifactId>spring-core</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- For WarmContexts. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-web-server</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <!-- The PostgreSQL binary of this platform only: each is 15 MB. -->

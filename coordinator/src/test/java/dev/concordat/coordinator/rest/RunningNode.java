@@ -14,6 +14,7 @@ import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.WarmContexts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -92,6 +93,7 @@ final class RunningNode implements AutoCloseable {
                 "--spring.autoconfigure.exclude=" + STARTER));
         all.addAll(List.of(arguments));
         SpringApplication application = new SpringApplication(CoordinatorApplication.class);
+        application.setApplicationContextFactory(new WarmContexts());
         application.setInitializers(application.getInitializers().stream()
                 .filter(initializer -> !initializer.getClass().getName().startsWith("dev.concordat.participant."))
                 .toList());

@@ -3,6 +3,7 @@ package dev.concordat.participant.shop;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.WarmContexts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -52,6 +53,7 @@ public final class RunningShop implements AutoCloseable {
                 .map(property -> "--" + property.getKey() + "=" + property.getValue())
                 .toArray(String[]::new);
         return new RunningShop(new SpringApplicationBuilder(ShopApplication.class)
+                .contextFactory(new WarmContexts())
                 .web(WebApplicationType.SERVLET)
                 .run(arguments));
     }

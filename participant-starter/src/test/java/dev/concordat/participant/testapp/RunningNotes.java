@@ -2,6 +2,7 @@ package dev.concordat.participant.testapp;
 
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.WarmContexts;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -85,6 +86,7 @@ public final class RunningNotes implements AutoCloseable {
         return new RunningNotes(
                 database,
                 new SpringApplicationBuilder(application)
+                        .contextFactory(new WarmContexts())
                         .web(WebApplicationType.SERVLET)
                         .run(arguments));
     }

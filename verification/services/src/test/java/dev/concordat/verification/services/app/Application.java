@@ -6,6 +6,7 @@ import dev.concordat.verification.services.plan.Service.Access;
 import dev.concordat.verification.services.plan.Service.Client;
 import dev.concordat.verification.services.plan.Service.Setting;
 import dev.concordat.verification.services.store.Store;
+import dev.concordat.verification.support.WarmContexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -65,7 +66,7 @@ public class Application {
         }
 
         return new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
-                .contextFactory(type -> new WarmContext())
+                .contextFactory(new WarmContexts())
                 .initializers((GenericApplicationContext context) -> {
                     context.registerBean(Service.class, () -> service);
                     context.registerBean(Surroundings.class, () -> surroundings);
