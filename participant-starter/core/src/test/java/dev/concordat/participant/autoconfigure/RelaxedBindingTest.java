@@ -45,6 +45,11 @@ class RelaxedBindingTest {
             .filter(type -> type.isAnnotationPresent(ConfigurationProperties.class))
             .toList();
 
+    /** Holds one key at a time. A single binder serves all keys, because it caches the constructors of the types. */
+    private final List<ConfigurationPropertySource> onlySource = new ArrayList<>();
+
+    private final Binder binder = new Binder(onlySource);
+
     @Test
     void everyKeyIsBoundOrReported() {
         List<Spelling> spellings = metadata.path("properties")
@@ -104,7 +109,8 @@ class RelaxedBindingTest {
                 }
             }
         };
-        Binder binder = new Binder(Objects.requireNonNull(ConfigurationPropertySource.from(source(spelling))));
+        onlySource.clear();
+        onlySource.add(Objects.requireNonNull(ConfigurationPropertySource.from(source(spelling))));
         for (Class<?> type : types) {
             binder.bind(type.getAnnotation(ConfigurationProperties.class).value(), Bindable.of(type), recorder);
         }
