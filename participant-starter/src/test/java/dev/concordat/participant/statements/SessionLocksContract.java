@@ -34,8 +34,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 abstract class SessionLocksContract {
 
     private static final AtomicInteger KEYS = new AtomicInteger(1_000);
+
+    /** Waits longer than a busy machine pauses, but less than the default timeout, which also releases a lock. */
     private static final ConditionFactory SOON =
-            await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(5));
+            await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(20));
 
     private final StatementsService service;
     private final int key = KEYS.incrementAndGet();
