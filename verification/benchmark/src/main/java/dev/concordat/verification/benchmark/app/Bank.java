@@ -19,6 +19,7 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.HandlerInterceptor;
@@ -125,11 +126,17 @@ public class Bank {
         return new JdbcTransactionManager(orders);
     }
 
+    @Bean
+    RestCaller restCaller(HttpComponentsClientHttpRequestFactoryBuilder connections, Environment environment) {
+        String coordinators = environment.getProperty("concordat.coordinator.urls", "");
+        return new RestCaller(connections.build(), coordinators.split(",", 2)[0]);
+    }
+
     /** With the default of five connections per service, most callers would wait. */
     @Bean
     HttpComponentsClientHttpRequestFactoryBuilder connections() {
         return ClientHttpRequestFactoryBuilder.httpComponents()
                 .withConnectionManagerCustomizer(manager ->
-                        manager.setMaxConnPerRoute(Product.POOL_SIZE).setMaxConnTotal(2 * Product.POOL_SIZE));
+                        manager.setMaxConnPerRoute(Product.POOL_SIZE).setMaxConnTotal(3 * Product.POOL_SIZE));
     }
 }

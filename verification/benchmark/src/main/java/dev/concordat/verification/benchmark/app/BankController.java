@@ -29,6 +29,7 @@ class BankController {
     private final Orders orders;
     private final List<String> services;
     private final RestClient client;
+    private final RestCaller restCaller;
     private final ApplicationAvailability availability;
 
     BankController(
@@ -36,6 +37,7 @@ class BankController {
             List<JdbcTransactionManager> managers,
             Bank.Setup setup,
             RestClient.Builder client,
+            RestCaller restCaller,
             ApplicationAvailability availability) {
         this.product = product;
         this.databases = managers.stream()
@@ -45,6 +47,7 @@ class BankController {
         this.services = setup.services();
         this.client = client.defaultRequest(request -> product.headers().forEach(request::header))
                 .build();
+        this.restCaller = restCaller;
         this.availability = availability;
     }
 
@@ -59,15 +62,16 @@ class BankController {
 
     @PostMapping("/load/{length}")
     Load.Result run(@PathVariable Duration length, @RequestBody Load load) throws InterruptedException {
-        return load.run(length, (from, to, lastCalls) -> product.runAtomically(() -> work(load, from, to, lastCalls)));
+        return load.run(length, (from, to, lastCalls) -> work(load, from, to, lastCalls));
     }
 
-    private void work(Load load, int from, int to, LongConsumer lastCalls) {
+    private void work(Load load, int from, int to, LongConsumer lastCalls) throws Exception {
         Runnable transfers = () -> transfer(load, from, to, lastCalls);
         switch (load.flow()) {
-            case LOCAL, REMOTE -> transfers.run();
-            case ORDER -> orders.place(from, transfers);
-            case ORDER_JOINED -> orders.placeJoined(from, transfers);
+            case LOCAL, REMOTE -> product.runAtomically(transfers);
+            case REST -> restCaller.post(List.of(bookingUrl(0, from, -1), bookingUrl(1, to, 1)));
+            case ORDER -> product.runAtomically(() -> orders.place(from, transfers));
+            case ORDER_JOINED -> product.runAtomically(() -> orders.placeJoined(from, transfers));
         }
     }
 
@@ -84,13 +88,14 @@ class BankController {
 
     private void book(Load load, int side, int account, int amount) {
         if (load.flow() != Load.Flow.LOCAL) {
-            client.post()
-                    .uri(URI.create(services.get(side) + "/accounts/" + account + "/" + amount))
-                    .retrieve()
-                    .toBodilessEntity();
+            client.post().uri(bookingUrl(side, account, amount)).retrieve().toBodilessEntity();
         } else {
             databases.get(side).add(account, amount);
         }
+    }
+
+    private URI bookingUrl(int side, int account, int amount) {
+        return URI.create(services.get(side) + "/accounts/" + account + "/" + amount);
     }
 
     /** Replaces Actuator, whose request metrics would be part of every measurement. */

@@ -27,6 +27,8 @@ public record Load(Flow flow, int callers, int rows, int transfers) {
         LOCAL,
         /** Calls two services. */
         REMOTE,
+        /** Calls two services, and begins and commits with plain REST requests. */
+        REST,
         /** Inserts an order's rows, calls two services, and updates the rows in a second local transaction. */
         ORDER,
         /** The same in one local transaction, which stays open during the calls. */

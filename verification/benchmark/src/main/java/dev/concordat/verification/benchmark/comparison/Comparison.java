@@ -73,7 +73,7 @@ final class Comparison {
         try {
             for (Variant variant : variants) {
                 if (cases.stream().anyMatch(variant::supports)) {
-                    for (Build build : buildsOf(variant)) {
+                    for (Build build : buildsOf(variant, cases)) {
                         all.add(new Deployment(variant, build, cases.getFirst().environment(), network));
                     }
                 }
@@ -91,8 +91,9 @@ final class Comparison {
         }
     }
 
-    private static List<Build> buildsOf(Variant variant) {
+    private static List<Build> buildsOf(Variant variant, List<Case> cases) {
         return variant.mode() == Bank.Mode.CONCORDAT
+                        && cases.stream().anyMatch(each -> each.kind() != Case.Kind.REST_CALLER)
                 ? Stream.concat(Build.baseline().stream(), Stream.of(Build.CURRENT))
                         .toList()
                 : List.of(Build.CURRENT);
@@ -124,10 +125,23 @@ final class Comparison {
         String table =
                 switch (measured.kind()) {
                     case RATE, DELAYED_RATE -> rates(measured.load(), able);
+                    case REST_CALLER -> callers(measured.load(), able.getFirst());
                     case MORE_CALLS, MORE_SESSIONS -> new Scaling(settings, measured).measure(able);
                 };
         network.setDelayed(false);
         report.add("### " + measured.name() + "\n\n" + table);
+    }
+
+    /** Both kinds of caller use the same processes, of which the REST caller's code is not warm yet. */
+    private String callers(Load withStarter, Deployment deployment) {
+        Load plain = new Load(Load.Flow.REST, withStarter.callers(), withStarter.rows(), withStarter.transfers());
+        deployment.run(plain, settings.warmUp().dividedBy(4));
+        Table table = new Table();
+        for (int round = 0; round < settings.rounds(); round++) {
+            table.add("starter", deployment.run(withStarter, settings.slice()));
+            table.add("REST caller", deployment.run(plain, settings.slice()));
+        }
+        return table.markdown();
     }
 
     private String rates(Load load, List<Deployment> deployments) {

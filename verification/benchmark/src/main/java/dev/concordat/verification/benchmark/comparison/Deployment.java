@@ -9,6 +9,7 @@ import dev.concordat.verification.benchmark.comparison.Case.Environment;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LauncherJar;
+import dev.concordat.verification.support.Nginx;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
@@ -35,6 +36,7 @@ final class Deployment implements AutoCloseable {
             .toList();
 
     private final Variant variant;
+    private final Build build;
     private final String name;
     private final Databases databases;
     private final Path directory = Files.createTempDirectory("concordat-banks-");
@@ -45,6 +47,7 @@ final class Deployment implements AutoCloseable {
     private final List<String> options = new ArrayList<>(Settings.JVM);
     private final Servers servers;
     private final List<JavaProcess> services = new ArrayList<>();
+    private final List<Nginx> proxies = new ArrayList<>();
     private final JavaProcess caller;
     private Ledger ledger = Ledger.EMPTY;
 
@@ -57,6 +60,7 @@ final class Deployment implements AutoCloseable {
     Deployment(Variant variant, Build build, Environment environment, Namespace network) throws IOException {
         Bank.Mode mode = variant.mode();
         this.variant = variant;
+        this.build = build;
         this.name = variant.id() + (build.equals(Build.CURRENT) ? "" : Table.BASELINE);
         this.databases = new Databases(environment, mode == Bank.Mode.SEATA_AT);
         this.servers = startServers(variant, build, environment.nodes(), network);
@@ -66,14 +70,12 @@ final class Deployment implements AutoCloseable {
                 "-Dbank.default-pools=" + environment.defaultPools(),
                 "-Dconcordat.enabled=" + (mode == Bank.Mode.CONCORDAT)));
         Path jar = LauncherJar.write(directory.resolve("bank.jar"), Bank.class.getName(), build.classPath());
-        if (mode != Bank.Mode.NARAYANA) {
-            services.add(start(jar, "first", databases.all().subList(0, 1)));
-            services.add(start(jar, "second", databases.all().subList(1, 2)));
-        }
+        List<String> urls = mode == Bank.Mode.NARAYANA
+                ? List.of()
+                : List.of(startService(jar, "first", 0, environment), startService(jar, "second", 1, environment));
         services.forEach(JavaProcess::awaitReady);
-        options.add("-Dbank.services="
-                + services.stream().map(service -> service.url().toString()).collect(Collectors.joining(",")));
-        this.caller = start(jar, "caller", databases.all());
+        options.add("-Dbank.services=" + String.join(",", urls));
+        this.caller = start(jar, "caller", "caller", databases.all());
         caller.awaitReady();
     }
 
@@ -98,7 +100,22 @@ final class Deployment implements AutoCloseable {
         };
     }
 
-    private JavaProcess start(Path jar, String role, List<Database> used) {
+    /** Starts the instances of a service, and returns the URL that the caller uses. */
+    private String startService(Path jar, String role, int database, Environment environment) {
+        List<URI> urls = new ArrayList<>();
+        for (int i = 1; i <= environment.instances(); i++) {
+            services.add(
+                    start(jar, role, role + "-" + i, List.of(databases.all().get(database))));
+            urls.add(services.getLast().url());
+        }
+        if (urls.size() == 1) {
+            return urls.getFirst().toString();
+        }
+        proxies.add(Nginx.start("127.0.0.1", urls, Settings.TARGET.resolve(name + "-nginx.log")));
+        return proxies.getLast().url().toString();
+    }
+
+    private JavaProcess start(Path jar, String role, String instance, List<Database> used) {
         int port = Ports.free();
         List<String> arguments = List.of(
                 "--server.port=" + port,
@@ -112,7 +129,7 @@ final class Deployment implements AutoCloseable {
         JavaProcess process = new JavaProcess(
                 new JavaProcess.Command(
                         role, List.of(), jar, options, arguments, URI.create("http://127.0.0.1:" + port)),
-                Settings.TARGET.resolve(name + "-" + role + ".log"),
+                Settings.TARGET.resolve(name + "-" + instance + ".log"),
                 reaper);
         process.start();
         return process;
@@ -123,7 +140,7 @@ final class Deployment implements AutoCloseable {
     }
 
     boolean supports(Case measured) {
-        return variant.supports(measured);
+        return variant.supports(measured) && (measured.kind() != Case.Kind.REST_CALLER || build.equals(Build.CURRENT));
     }
 
     Databases databases() {
@@ -180,6 +197,7 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() {
+        proxies.forEach(Nginx::close);
         reaper.close();
         servers.stop().run();
         databases.close();

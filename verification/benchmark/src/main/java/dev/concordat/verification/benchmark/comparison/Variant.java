@@ -35,10 +35,11 @@ enum Variant {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the application's properties. */
+    /** Returns the application's properties. A baseline may not know {@code concordat.defaults}, so two are also set by name. */
     List<String> properties() {
         return this == SINGLE
                 ? List.of(
+                        "concordat.defaults=2027",
                         "concordat.single-transaction=true",
                         "concordat.strict=true",
                         "concordat.propagation.secrets=" + UUID.randomUUID())
@@ -46,6 +47,9 @@ enum Variant {
     }
 
     boolean supports(Case measured) {
+        if (measured.kind() == Case.Kind.REST_CALLER) {
+            return this == SINGLE;
+        }
         return switch (this) {
             case AT, SINGLE -> true;
             case EARLY -> !measured.revisitsDatabase();
