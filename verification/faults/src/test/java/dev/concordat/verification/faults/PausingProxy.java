@@ -1,9 +1,13 @@
 package dev.concordat.verification.faults;
 
 import dev.concordat.verification.support.TcpRelay;
+import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A loopback TCP proxy in front of a database server, which can delay a statement or its response. Thread-safe. */
@@ -21,7 +25,7 @@ final class PausingProxy implements AutoCloseable {
         /** The server has prepared a branch, and the service has not received the response. */
         PREPARED("prepare transaction '|xa prepare '"),
         /** The service has the decision, and the server has not received it. */
-        COMMIT("commit prepared '|xa commit '");
+        COMMIT("(?:commit prepared|xa commit) '[^']*");
 
         private final Pattern request;
 
@@ -30,7 +34,18 @@ final class PausingProxy implements AutoCloseable {
         }
     }
 
-    private record Pause(Point point, CompletableFuture<Boolean> reached, CompletableFuture<Boolean> resumed) {
+    private record Pause(
+            Point point,
+            CompletableFuture<Boolean> reached,
+            CompletableFuture<Boolean> resumed,
+            Set<String> delayedCommits) {
+
+        /** Fails a commit that is already delayed, because its retries would use up the service's pool for phase two. */
+        void rejectRetry(String statement) throws IOException {
+            if (point == Point.COMMIT && !delayedCommits.add(statement)) {
+                throw new IOException("already delayed: " + statement);
+            }
+        }
 
         void block() {
             if (reached.complete(true) || point != Point.SECOND_PART) {
@@ -49,7 +64,8 @@ final class PausingProxy implements AutoCloseable {
 
     /** Pauses connections at the point until {@link #resume}. The future completes when the next one has paused. */
     CompletableFuture<Boolean> pauseAt(Point point) {
-        Pause pause = new Pause(point, new CompletableFuture<>(), new CompletableFuture<>());
+        Pause pause =
+                new Pause(point, new CompletableFuture<>(), new CompletableFuture<>(), ConcurrentHashMap.newKeySet());
         // The newest comes first, because an earlier one at the same point blocks.
         pauses.addFirst(pause);
         return pause.reached();
@@ -71,10 +87,12 @@ final class PausingProxy implements AutoCloseable {
         private final List<Pause> beforeResponse = new CopyOnWriteArrayList<>();
 
         @Override
-        public boolean onRequest(byte[] chunk) {
+        public boolean onRequest(byte[] chunk) throws IOException {
             String request = TcpRelay.text(chunk);
             for (Pause pause : pauses) {
-                if (pause.point().request.matcher(request).find()) {
+                Matcher statement = pause.point().request.matcher(request);
+                if (statement.find()) {
+                    pause.rejectRetry(statement.group());
                     if (pause.point() == Point.PREPARED) {
                         beforeResponse.add(pause);
                     } else {
