@@ -18,7 +18,8 @@ import org.springframework.transaction.IllegalTransactionStateException;
  * Logs one warning for each {@code @CacheEvict} or {@code @CachePut} method that is called in a global transaction, or
  * rejects the call in strict mode.
  * Spring changes the cache when the method returns, at which point the branch is prepared but not decided. Both are safe if
- * {@link TransactionRules#evictsCachesAfterOutcome}. Thread-safe.
+ * {@link TransactionRules#evictsCachesAfterOutcome}, and in a consistent read, which has no decision and skips puts.
+ * Thread-safe.
  */
 public final class EarlyCacheChanges extends StaticMethodMatcherPointcut implements MethodBeforeAdvice {
 
@@ -38,7 +39,8 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
     @Override
     public void before(Method method, @Nullable Object[] arguments, @Nullable Object target) {
         BranchScope scope = BranchScope.current()
-                .filter(current -> !current.rules().evictsCachesAfterOutcome())
+                .filter(current -> !current.rules().evictsCachesAfterOutcome()
+                        && current.snapshot().isEmpty())
                 .orElse(null);
         String name = method.getDeclaringClass().getName() + "." + method.getName();
         if (scope != null && scope.policy().strict()) {
