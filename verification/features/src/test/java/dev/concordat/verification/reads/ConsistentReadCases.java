@@ -211,7 +211,7 @@ abstract class ConsistentReadCases {
 
     @Test
     void initiatorDoesNotReuseEntitiesOfItsRequest() {
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(LIMIT).pollInSameThread().ignoreExceptions().untilAsserted(() -> {
             evictCaches();
             assertThat(front.call(a, "stale-context")).isEqualTo(5);
         });

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.verification.site.SharedServers;
@@ -54,7 +55,9 @@ class SharedDatabaseReadsIT {
                     .sql("select balance from wallet")
                     .query(Long.class);
 
-            template.execute(GlobalTransactionOptions.DEFAULTS.withAwaitCompletion(Duration.ZERO), transaction -> {
+            // Only a prepared branch outlives its instance.
+            GlobalTransactionOptions early = GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_RETURN);
+            template.execute(early.withAwaitCompletion(Duration.ZERO), transaction -> {
                 try (WalletService writer = WalletService.start(writerName, database, false, settings)) {
                     owner.call(writer, "add/1");
                 }

@@ -46,6 +46,7 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
             Database... plainDataSources) {
         Map<String, String> settings = new LinkedHashMap<>(coordinators);
         settings.put("spring.application.name", name);
+        settings.putIfAbsent("concordat.defaults", "2027");
         settings.put("concordat.participant.snapshots", String.valueOf(consents));
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.await-completion", "30s");
@@ -56,6 +57,8 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
                         .collect(Collectors.joining(",")));
         SpringApplicationBuilder builder = new SpringApplicationBuilder(Application.class);
         for (Database plain : plainDataSources) {
+            // Strict mode refuses snapshots on a DataSource that is no supported pool.
+            settings.put("concordat.strict", "false");
             builder.initializers((GenericApplicationContext context) -> context.registerBean(
                     plain.name(),
                     DataSource.class,
