@@ -28,10 +28,11 @@ public final class Applications {
 
     private Applications() {}
 
-    /** The properties of a participant that uses the shared coordinator; without a database if that is null. */
+    /** The recommended settings of a participant that uses the shared coordinator; without a database if that is null. */
     public static Map<String, String> settings(String participant, @Nullable Database database) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);
+        settings.put("concordat.defaults", "2027");
         settings.put("spring.main.web-application-type", "none");
         settings.put(
                 "concordat.coordinator.urls",

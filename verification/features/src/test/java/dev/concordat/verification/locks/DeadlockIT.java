@@ -90,7 +90,7 @@ class DeadlockIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, ON_RETURN", "3, ON_RETURN", "2, ON_REQUEST"})
+    @CsvSource({"2, DEFAULT", "3, DEFAULT", "2, ON_RETURN"})
     void transfersInARingHaveOneVictim(int size, Prepare prepare) throws InterruptedException {
         Throwable failure = transfersInARing(size, prepare).failures().getFirst();
 
@@ -107,7 +107,7 @@ class DeadlockIT {
         int account = ledgers.newAccount();
         String lock = "limit-" + account;
 
-        Round round = run(2, Prepare.ON_RETURN, (number, between) -> {
+        Round round = run(2, Prepare.DEFAULT, (number, between) -> {
             if (number == 0) {
                 ledgers.initiator().locally(() -> {
                     ledgers.initiator().add(account);

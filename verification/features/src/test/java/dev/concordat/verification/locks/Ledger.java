@@ -2,11 +2,13 @@ package dev.concordat.verification.locks;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.tcc.TccBranch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
@@ -103,11 +105,17 @@ class Ledger {
     }
 
     @GlobalTransactional(locks = "'customer:' + #customerId")
-    public void misspelt(int id) {}
+    public void forOptionalCustomer(@Nullable Integer customerId) {}
 
     @GlobalTransactional
     @Transactional
     public void inBoth(Runnable work) {
+        work.run();
+    }
+
+    @GlobalTransactional(prepare = Prepare.ON_RETURN)
+    @Transactional
+    public void inBothWithEarlyPrepare(Runnable work) {
         work.run();
     }
 

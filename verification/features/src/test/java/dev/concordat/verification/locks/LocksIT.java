@@ -113,7 +113,7 @@ class LocksIT {
                 .withPropagation(Propagation.SUPPORTS)
                 .withLocks("a");
 
-        assertThatThrownBy(() -> ledgers.initiator().misspelt(1))
+        assertThatThrownBy(() -> ledgers.initiator().forOptionalCustomer(null))
                 .hasMessageContaining("#customerId is null or no parameter");
         assertThatThrownBy(() -> GlobalTransactionContext.lock("a"))
                 .isInstanceOf(IllegalTransactionStateException.class);

@@ -8,7 +8,6 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
-import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
@@ -41,14 +40,14 @@ class OnePhaseFeaturesIT {
     private long commit(Prepare prepare, int account, Runnable more) {
         OnePhaseCommits commits = ledgers.bean(0, OnePhaseCommits.class);
         long before = commits.count(OnePhaseOutcome.COMMITTED);
-        Runnable work = () -> ledger.inBoth(() -> {
+        Runnable work = () -> {
             ledger.add(account);
             more.run();
-        });
+        };
         if (prepare == Prepare.ON_REQUEST) {
-            ledgers.inTransaction(GlobalTransactionOptions.DEFAULTS.withPrepare(prepare), work);
+            ledger.inBoth(work);
         } else {
-            work.run();
+            ledger.inBothWithEarlyPrepare(work);
         }
         await().atMost(LIMIT).pollDelay(Duration.ZERO).until(() -> ledger.balance(account) == 1);
         return commits.count(OnePhaseOutcome.COMMITTED) > before ? 1 : 2;

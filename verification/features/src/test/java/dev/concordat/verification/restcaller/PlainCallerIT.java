@@ -284,12 +284,10 @@ class PlainCallerIT {
         settings.put("spring.main.web-application-type", "servlet");
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", String.valueOf(port));
-        settings.put("concordat.single-transaction", "true");
-        settings.put("concordat.strict", "true");
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.propagation.secrets", "0123456789abcdef0123456789abcdef");
-        if (acceptsTickets) {
-            settings.put("concordat.propagation.accept-tickets", "true");
+        if (!acceptsTickets) {
+            settings.put("concordat.propagation.accept-tickets", "false");
         }
         SERVICES.add(Applications.start(settings, EntryService.class));
         return "http://127.0.0.1:" + port;

@@ -64,6 +64,7 @@ abstract class EntityCases {
     EntityCases(Database database, String participant, Class<?> configuration) {
         Map<String, String> settings = Applications.settings(participant, database);
         settings.put("concordat.participant.independent-packages", Library.class.getName());
+        settings.put("concordat.participant.requires-new", "independent");
         TenantTickets.TENANT.set("startup");
         this.service = Applications.start(settings, configuration, TenantTickets.class);
         this.factory = service.getBean(EntityManagerFactory.class);

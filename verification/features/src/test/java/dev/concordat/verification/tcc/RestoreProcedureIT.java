@@ -140,6 +140,8 @@ class RestoreProcedureIT {
 
     private ConfigurableApplicationContext service(JavaProcess coordinator) {
         Map<String, String> settings = Applications.settings("restored", database);
+        // A conversation would abort after the lost call, and strict mode after a retry without a library.
+        settings.remove("concordat.defaults");
         settings.put("concordat.coordinator.urls", coordinator.url().toString());
         settings.put("concordat.outbox.enabled", "true");
         settings.put("concordat.participant.drain", "0s");

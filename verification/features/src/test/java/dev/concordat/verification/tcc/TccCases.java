@@ -43,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -191,12 +193,16 @@ abstract class TccCases {
     @Test
     void failedExternalTryIsCancelledEvenIfItsRetryCommits() {
         admin.update("insert into fault values (?)", item + " charge");
+        RetryTemplate retries = new RetryTemplate(
+                RetryPolicy.builder().maxRetries(1).delay(Duration.ZERO).build());
 
-        TransactionId id = committing(() -> {
-            assertThatThrownBy(() -> seats.charge(item, Duration.ZERO)).hasMessageContaining("planned fault");
-            admin.update("delete from fault");
-            seats.charge(item, Duration.ZERO);
-        });
+        TransactionId id = committing(() -> retries.execute(() -> {
+            try {
+                return seats.charge(item, Duration.ZERO);
+            } finally {
+                admin.update("delete from fault");
+            }
+        }));
 
         awaitEffects("capture receipt", "charge", "void null");
         assertThat(seats.outside())

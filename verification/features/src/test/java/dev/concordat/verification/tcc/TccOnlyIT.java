@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.spring.health.ParticipantHealth;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
@@ -109,7 +109,7 @@ class TccOnlyIT {
                     service.getBean(Seats.class).write("plain");
                     return true;
                 }))
-                .isInstanceOf(BranchRefusedException.class)
+                .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContainingAll("max_prepared_transactions is 0", "Move it into a @TccBranch method");
 
         assertThat(effects("plain")).isEmpty();

@@ -112,6 +112,7 @@ class TenantTickets {
     }
 
     @GlobalTransactional(propagation = dev.concordat.participant.Propagation.REQUIRES_NEW)
+    @Transactional(propagation = Propagation.SUPPORTS)
     public void inAnotherGlobalTransaction(Runnable work) {
         work.run();
     }
