@@ -36,7 +36,7 @@ record PlanOptions(
 
     private static final String SINGLE_TRANSACTION = "probe.single-transaction";
 
-    /** Returns the services' settings that {@code probe.single-transaction} selects. The oracle expects REQUIRES_NEW to survive. */
+    /** Returns the settings that {@code probe.single-transaction} selects for the kills. The oracle expects REQUIRES_NEW to survive. */
     static Map<String, String> chosenSettings() {
         return Boolean.getBoolean(SINGLE_TRANSACTION)
                 ? Map.of("concordat.single-transaction", "true", "concordat.participant.requires-new", "independent")
@@ -98,7 +98,7 @@ record PlanOptions(
         return with(whole().means(), List.of(Threads.values()), false);
     }
 
-    /** Whether the services must set {@code concordat.strict}. */
+    /** Whether every service must set {@code concordat.strict}. */
     boolean isStrict() {
         return threads.contains(Threads.COMMON_POOL);
     }

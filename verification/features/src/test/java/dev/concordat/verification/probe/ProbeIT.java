@@ -118,7 +118,6 @@ class ProbeIT {
                         "\n\nThe first of them, again: mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify")
                 .append(planOptions.isMixed() ? " -Dprobe.repertoire=mixed" : "")
                 .append(planOptions.isStrict() ? " -Dprobe.repertoire=strict" : "")
-                .append(PlanOptions.settingsOption())
                 .append(" -Dprobe.seed=")
                 .append(first.plan().seed())
                 .append("\n")

@@ -35,7 +35,8 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * The test bed with the probe's {@linkplain Deployment deployed} services and their databases. The shop and a worker
- * without a web server run in this JVM and begin the plans. The stock service is a process behind nginx. Thread-safe.
+ * without a web server run in this JVM and begin the plans. The stock service is a process behind nginx. The shop and
+ * the stock have the recommended settings. The worker lacks them, so its transactions use early prepare. Thread-safe.
  */
 final class ProbeTestBed implements TestBed, AutoCloseable {
 
@@ -97,8 +98,14 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
         settings.put("spring.main.banner-mode", "off");
         settings.putAll(databases.settings(service));
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
-        settings.put("concordat.strict", String.valueOf(strict));
-        settings.putAll(PlanOptions.chosenSettings());
+        if (service != Service.WORKER) {
+            settings.put("concordat.defaults", "2027");
+            // The oracle expects REQUIRES_NEW to survive, and the plans begin their local transactions with templates.
+            settings.put("concordat.participant.requires-new", "independent");
+            settings.put("concordat.participant.missing-transactional", "allow");
+        } else if (strict) {
+            settings.put("concordat.strict", "true");
+        }
         settings.put("concordat.timeout", "15s");
         // A method that returns before phase two may lose an update, and 1 s is too short for a busy machine.
         settings.put("concordat.await-completion", "10s");
@@ -138,9 +145,9 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
         eventServer.end(journal);
     }
 
-    /** Plans with an even seed begin at the shop, the others at the worker. */
+    /** Every fourth plan begins at the worker, and the others at the shop. */
     void run(Plan plan, Journal journal) {
-        (plan.seed() % 2 == 0 ? shop : worker).getBean(Interpreter.class).run(plan, journal);
+        (plan.seed() % 4 == 3 ? worker : shop).getBean(Interpreter.class).run(plan, journal);
     }
 
     /** Increments the counter of every service in one transaction, which the worker begins. */

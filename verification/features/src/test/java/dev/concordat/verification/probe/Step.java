@@ -24,7 +24,8 @@ sealed interface Step extends Serializable {
     record Write(Store store, WriteMethod means) implements Step {
         @Override
         public boolean isHarmless() {
-            return means.harmless;
+            // In a conversation, later work that does not choose its own schema is refused.
+            return means.harmless && means != WriteMethod.SEARCH_PATH;
         }
     }
 

@@ -4,7 +4,8 @@
  *
  * <p>A plan of {@code ProbeIT} is a tree of local transactions and calls across three services with several databases
  * each, using JPA, JDBC, savepoints, {@code REQUIRES_NEW}, six HTTP clients, {@code flatMap} and callback chains, gRPC,
- * threads, retries, redirects, swallowed exceptions and a faulty proxy. One plan in three is a conversation. The oracle
+ * threads, retries, redirects, swallowed exceptions and a faulty proxy. Two services have the recommended settings.
+ * The third lacks them and begins every fourth plan, with early prepare unless the plan selects a conversation. The oracle
  * then reads every database:
  *
  * <ul>
@@ -25,10 +26,10 @@
  * <p>{@code ProbeKillsIT} runs such plans on 127.0.0.1 and kills the initiator, a participant or the leader, each at
  * every named moment in turn. It allows 30 s for recovery.
  *
- * <p>With {@code -Dprobe.single-transaction=true}, every service of both tests sets {@code
- * concordat.single-transaction}, in any repertoire.
+ * <p>With {@code -Dprobe.single-transaction=true}, its services set {@code concordat.single-transaction}, in any
+ * repertoire.
  *
- * <p>With {@code -Dprobe.repertoire=strict}, {@code ProbeIT} sets {@code concordat.strict} and adds the common pool,
+ * <p>With {@code -Dprobe.repertoire=strict}, {@code ProbeIT} makes every service strict and adds the common pool,
  * parallel streams and an unwrapped JDK pool, whose rejected work must leave no row. The exhaustive profile runs 50.
  *
  * <p>With {@code -Dprobe.repertoire=mixed}, both tests put some databases of each service on MariaDB, add MyBatis, TCC
