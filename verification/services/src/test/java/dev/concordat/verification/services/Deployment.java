@@ -46,12 +46,13 @@ final class Deployment {
     }
 
     private Instance start(String name, Tables own, Database route, URI coordinatorUrl) throws SQLException {
+        int smallPool = service.has(Setting.RECOMMENDED) ? 3 : 2;
         return new Instance(
                 service,
                 surroundings,
                 own,
                 route,
-                service.has(Setting.TWO_CONNECTIONS) ? 2 : 5,
+                service.has(Setting.SMALL_POOL) ? smallPool : 5,
                 "spring.application.name=" + name,
                 "concordat.coordinator.urls=" + coordinatorUrl);
     }

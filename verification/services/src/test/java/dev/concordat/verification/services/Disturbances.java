@@ -71,7 +71,7 @@ final class Disturbances implements Request.Hooks {
                 CompletableFuture<?> begun = deployment.callee.instance().shutdownBegun();
                 restart = Background.supply(deployment.callee::restart);
                 // The in-memory coordinator would wait out the timeout for a vote that the shutdown overtakes.
-                CompletableFuture<?> awaited = plan.has(Feature.CONVERSATION) ? restart : begun;
+                CompletableFuture<?> awaited = new Manual(deployment.service, plan).isConversation() ? restart : begun;
                 Background.await("the stop", awaited);
             }
             default -> {}

@@ -10,9 +10,11 @@ import dev.concordat.verification.services.app.Request;
 import dev.concordat.verification.services.plan.Plan;
 import dev.concordat.verification.services.plan.Plan.Ending;
 import dev.concordat.verification.services.plan.Plan.Feature;
+import dev.concordat.verification.services.plan.Plan.Option;
 import dev.concordat.verification.services.plan.Plan.Repeat;
 import dev.concordat.verification.services.plan.Plan.Threading;
 import dev.concordat.verification.services.plan.Service;
+import dev.concordat.verification.services.plan.Service.Setting;
 import org.springframework.transaction.IllegalTransactionStateException;
 
 /** The outcomes that the manual allows for a plan. Every refusal that the test accepts is here. */
@@ -22,7 +24,15 @@ record Manual(Service service, Plan plan) {
     boolean isCommit(Outcome outcome) {
         return outcome.returned()
                 || outcome.threw(UnknownOutcomeException.class)
-                || (outcome.failure() instanceof Request.PlannedCheckedException && !plan.has(Feature.SAGA));
+                || (outcome.failure() instanceof Request.PlannedCheckedException
+                        && !plan.has(Feature.SAGA)
+                        && !service.has(Setting.RECOMMENDED));
+    }
+
+    /** Whether the branches stay open until the commit. Sagas and consistent reads ignore the recommended settings. */
+    boolean isConversation() {
+        return plan.has(Feature.CONVERSATION)
+                || (service.has(Setting.RECOMMENDED) && !plan.has(Feature.SAGA) && !plan.has(Feature.CONSISTENT_READ));
     }
 
     boolean allows(Outcome outcome) {
@@ -49,7 +59,7 @@ record Manual(Service service, Plan plan) {
             case STOP, KILL ->
                 outcome.returned()
                         || lostSnapshot
-                        || (plan.has(Feature.CONVERSATION)
+                        || (isConversation()
                                 && outcome.abortedAs("participant-unreachable", "prepare-timeout", "vote-refused"));
         };
     }
@@ -61,6 +71,9 @@ record Manual(Service service, Plan plan) {
                         && plan.returnsEntity()
                         && service.usesJpa()
                         && outcome.threw(UnstorableResultException.class))
+                || (service.has(Setting.RECOMMENDED)
+                        && plan.has(Option.OTHER_ISOLATION)
+                        && outcome.threw(Exception.class, "Declare the stronger level"))
                 || (writesInConsistentRead()
                         && (outcome.threw(BranchRefusedException.class)
                                 || outcome.threw(IllegalTransactionStateException.class)));

@@ -28,7 +28,7 @@ final class SingleService implements AutoCloseable {
                 JdbcProxy.NONE,
                 access,
                 Client.REST_CLIENT,
-                Set.of(Setting.CACHES, Setting.STRICT));
+                Set.of(Setting.CACHES, Setting.STRICT, Setting.RECOMMENDED));
         tables = resources.add(new Tables(service.server()));
         instance = resources.add(new Instance(
                 service,
@@ -38,8 +38,7 @@ final class SingleService implements AutoCloseable {
                 4,
                 "spring.application.name=single",
                 "spring.main.sources=" + beans.getName(),
-                "concordat.coordinator.urls=" + coordinator.url(),
-                "concordat.single-transaction=true"));
+                "concordat.coordinator.urls=" + coordinator.url()));
     }
 
     <T> T bean(Class<T> type) {

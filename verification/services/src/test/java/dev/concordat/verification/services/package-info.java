@@ -3,7 +3,8 @@
  *
  * <p>In {@code GeneratedServicesIT}, a seed chooses a service (database, pool, data access, client, settings) and 25
  * plans (features, threads, values, steps, ending, a second request). A caller and a callee run each plan. A third copy
- * with {@code concordat.enabled=false} repeats what committed.
+ * with {@code concordat.enabled=false} repeats what committed. Four services in five have {@code concordat.defaults}, and the
+ * others use early prepare unless a plan selects a conversation.
  *
  * <ul>
  *   <li>Atomic: a failed request leaves no row or message, and plain reads see no undecided write.

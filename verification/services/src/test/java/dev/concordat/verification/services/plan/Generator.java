@@ -31,6 +31,9 @@ public final class Generator {
     /** This many consecutive seeds combine every pool with every data access library. */
     static final int CYCLE = Pool.values().length * Access.values().length;
 
+    /** One in this many seeds lacks the recommended settings. It shares no factor with the cycle, so it meets every pool and library. */
+    private static final int EARLY_PREPARE_EVERY = 5;
+
     private static final int PLANS = 25;
     private static final int ATTEMPTS = 500;
 
@@ -42,7 +45,7 @@ public final class Generator {
 
     public static Suite suite(long seed) {
         Generator generator = new Generator(seed);
-        Service service = generator.service(Math.floorMod(seed, CYCLE));
+        Service service = generator.service(Math.floorMod(seed, CYCLE), (seed + 1) % EARLY_PREPARE_EVERY != 0);
         return new Suite(
                 seed,
                 service,
@@ -52,10 +55,13 @@ public final class Generator {
                         .toList());
     }
 
-    private Service service(int index) {
+    private Service service(int index, boolean recommended) {
         int pools = Pool.values().length;
-        Set<Setting> settings = subset(Setting.values());
+        Set<Setting> settings = subset(Setting.independent());
         settings.addAll(subset(new Setting[] {Setting.SNAPSHOTS, Setting.ONE_PHASE_COMMIT}));
+        if (recommended) {
+            settings.add(Setting.RECOMMENDED);
+        }
         return new Service(
                 pick(Server.values()),
                 List.of(Pool.values()).get(index % pools),

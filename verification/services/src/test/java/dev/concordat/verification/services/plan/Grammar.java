@@ -116,7 +116,7 @@ record Grammar(Service service, Plan plan) {
                 .count();
         boolean needsAnother = plan.has(Option.BYSTANDER)
                 || plan.hasStep(step -> step.offThread() || step.action().isTry());
-        return !service.has(Setting.TWO_CONNECTIONS) || held + (needsAnother ? 1 : 0) <= 2;
+        return !service.has(Setting.SMALL_POOL) || held + (needsAnother ? 1 : 0) <= 2;
     }
 
     /** A prepared write is invisible and locked, so only its own local transaction or conversation may build on it. */

@@ -62,7 +62,7 @@ public final class Pairwise {
         if (plan.hasStep(Step::isRemote)) {
             values.add(service.client());
         }
-        for (Setting setting : Setting.values()) {
+        for (Setting setting : Setting.independent()) {
             values.add(Map.entry(setting, service.has(setting)));
         }
         List<Set<Object>> pairs = new ArrayList<>();

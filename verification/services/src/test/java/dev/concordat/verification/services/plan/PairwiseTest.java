@@ -35,7 +35,7 @@ class PairwiseTest {
                         Ending.class)
                 .forEach(type -> dimensions.add(List.of(type.getEnumConstants())));
         dimensions.add(List.of(Client.ofPlans()));
-        for (Setting setting : Setting.values()) {
+        for (Setting setting : Setting.independent()) {
             dimensions.add(List.of(Map.entry(setting, true), Map.entry(setting, false)));
         }
         Set<Set<Object>> missing = new HashSet<>();

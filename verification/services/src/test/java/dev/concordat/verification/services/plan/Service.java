@@ -29,7 +29,7 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
         GRPC,
         DUBBO;
 
-        /** Returns the clients that propagate without {@code concordat.single-transaction}, which plans do not set. */
+        /** Returns the clients that propagate without {@code concordat.single-transaction}, which some services lack. */
         static Client[] ofPlans() {
             return EnumSet.complementOf(EnumSet.of(DUBBO)).toArray(Client[]::new);
         }
@@ -41,7 +41,8 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
 
     public enum Setting {
         AUTO_COMMIT_OFF,
-        TWO_CONNECTIONS,
+        /** Two connections, and with {@link #RECOMMENDED} a third for the conversation that a plan does not declare. */
+        SMALL_POOL,
         /** Druid's wall, or a test query. */
         POOL_CHECKS,
         /** The second-level and query caches of Hibernate or MyBatis. */
@@ -49,7 +50,14 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
         VIRTUAL_THREADS,
         STRICT,
         SNAPSHOTS,
-        ONE_PHASE_COMMIT
+        ONE_PHASE_COMMIT,
+        /** {@code concordat.defaults}, except that {@link #STRICT} selects strict mode. Without it, early prepare is the default. */
+        RECOMMENDED;
+
+        /** Returns the settings that are chosen at random and covered in pairs. Plans do not depend on the other one. */
+        public static Setting[] independent() {
+            return EnumSet.complementOf(EnumSet.of(RECOMMENDED)).toArray(Setting[]::new);
+        }
     }
 
     public Service {

@@ -29,8 +29,8 @@ public record ScriptSuite(long seed, Service service, boolean settingEverywhere)
     /** Seven consecutive seeds have all pools and libraries and both databases, and twelve have each pool on both. */
     public static ScriptSuite of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Set<Setting> settings = Arrays.stream(Setting.values())
-                .filter(setting -> random.nextBoolean() && setting != Setting.TWO_CONNECTIONS)
+        Set<Setting> settings = Arrays.stream(Setting.independent())
+                .filter(setting -> random.nextBoolean() && setting != Setting.SMALL_POOL)
                 .collect(Collectors.toSet());
         Service service = new Service(
                 cycle(Server.values(), seed + seed / Pool.values().length),

@@ -34,7 +34,7 @@ class ScriptSuiteTest {
         assertThat(suites.stream().map(suite -> suite.service().access())).contains(Access.values());
         assertThat(suites.stream().map(suite -> suite.service().client())).contains(Client.values());
         assertThat(suites.stream().map(ScriptSuite::settingEverywhere)).contains(true, false);
-        for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.TWO_CONNECTIONS))) {
+        for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.SMALL_POOL, Setting.RECOMMENDED))) {
             assertThat(suites.stream().map(suite -> suite.service().has(setting)))
                     .as("%s", setting)
                     .contains(true, false);
