@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
@@ -101,11 +102,15 @@ public abstract class ConversationCostContract {
 
     /** Counts a pattern in what a branch of one call sends until it is committed, once the driver has prepared its statements. */
     protected final long countInBranch(String regex) {
+        return countInBranch(regex, ScopePolicy.DEFAULT);
+    }
+
+    protected final long countInBranch(String regex, ScopePolicy policy) {
         HolderLocator locator = locator();
         return IntStream.range(0, 20)
                 .mapToObj(run -> PooledService.newKey("1"))
                 .map(key -> wire().sentDuring(() -> {
-                    call(locator, key, 1, HolderList.EMPTY);
+                    call(locator, key, 1, HolderList.EMPTY, policy);
                     vote(key);
                     commit(key);
                 }))
@@ -144,6 +149,10 @@ public abstract class ConversationCostContract {
     }
 
     private int call(HolderLocator locator, BranchKey key, int number, @Nullable HolderList list) {
+        return call(locator, key, number, list, ScopePolicy.DEFAULT);
+    }
+
+    private int call(HolderLocator locator, BranchKey key, int number, @Nullable HolderList list, ScopePolicy policy) {
         TransactionHeader header = new TransactionHeader(
                         key.transaction(), Duration.ofMinutes(1), new BranchId(Integer.toString(number)))
                 .withPrepare(PrepareMode.ON_REQUEST);
@@ -151,6 +160,7 @@ public abstract class ConversationCostContract {
         return wire().during(() -> {
             assertThat(locator.findOtherHolder(header, parameters)).isEmpty();
             IncomingCall call = open(header, parameters);
+            call.scope().setPolicy(policy, false);
             try (BranchScope.Binding binding = call.scope().bind()) {
                 new TransactionTemplate(new DataSourceTransactionManager(dataSource()))
                         .executeWithoutResult(status -> new JdbcTemplate(dataSource())

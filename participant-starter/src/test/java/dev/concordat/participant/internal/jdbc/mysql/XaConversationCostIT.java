@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
 import javax.sql.DataSource;
@@ -15,6 +16,9 @@ import org.junit.jupiter.api.Test;
 /** Counts the round trips of a conversation on MariaDB or MySQL. */
 @Tag("mysql")
 class XaConversationCostIT extends ConversationCostContract {
+
+    /** COM_QUERY packets, and further statements of a compound one. */
+    private static final String STATEMENT = "\\x00{2}\\x03|; (?!end)";
 
     private final RoundTripCounter wire =
             new RoundTripCounter(MySqlServer.shared().port());
@@ -50,7 +54,7 @@ class XaConversationCostIT extends ConversationCostContract {
      */
     @Override
     protected Cost expected() {
-        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 2) : new Cost(5, 2, 5, 2);
+        return MySqlServer.shared().isMariaDb() ? new Cost(3, 2, 2, 2) : new Cost(4, 2, 5, 2);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
@@ -61,8 +65,12 @@ class XaConversationCostIT extends ConversationCostContract {
 
     @Test
     void branchSendsAFixedNumberOfStatements() {
-        assertThat(countInBranch("\\x00{2}\\x03|; (?!end)"))
-                .as("COM_QUERY packets, and further statements of a compound one")
-                .isEqualTo(MySqlServer.shared().isMariaDb() ? 19 : 12);
+        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 18 : 11);
+    }
+
+    @Test
+    void strictModeAddsTwoStatementsOnMySql() {
+        assertThat(countInBranch(STATEMENT, new ScopePolicy(true, true)))
+                .isEqualTo(MySqlServer.shared().isMariaDb() ? 18 : 13);
     }
 }

@@ -133,13 +133,32 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Whether it holds one that statements on this connection would join. */
     public boolean holds(TransactionId transaction, ApplicationConnection connection) throws SQLException {
-        return holds(transaction) && find(transaction, connection.profile(transaction)) != null;
+        if (!holds(transaction)) {
+            return false;
+        }
+        return find(transaction, connection.standIn(transaction), null) != null
+                || find(transaction, null, readProfiles(transaction, connection)) != null;
     }
 
-    /** Inspects the connection of the held transaction with this profile, or {@code own} if there is none. */
+    /** Reads the profiles of the held transactions, and returns that of the connection. */
+    private SessionProfile readProfiles(TransactionId transaction, ApplicationConnection connection)
+            throws SQLException {
+        SessionProfile profile = connection.profile(transaction);
+        for (HeldTransaction held : branchesOf(transaction)) {
+            held.readProfile();
+        }
+        return profile;
+    }
+
+    /** Inspects the connection of the held transaction with this session or profile, or {@code own} if there is none. */
     public <T extends @Nullable Object, E extends Throwable> T inspect(
-            TransactionId transaction, SessionProfile profile, Connection own, Inspection<T, E> inspection) throws E {
-        HeldTransaction held = find(transaction, profile);
+            TransactionId transaction,
+            @Nullable HeldSession standIn,
+            @Nullable SessionProfile profile,
+            Connection own,
+            Inspection<T, E> inspection)
+            throws E {
+        HeldTransaction held = find(transaction, standIn, profile);
         return held == null ? inspection.apply(own) : held.inspect(own, inspection);
     }
 
@@ -148,8 +167,9 @@ public final class HeldTransactions implements AutoCloseable {
         return open.getOrDefault(transaction, List.of());
     }
 
-    private @Nullable HeldTransaction find(TransactionId transaction, SessionProfile profile) {
-        return find(transaction, held -> held.session().profile().hasSameSchemaAndRole(profile));
+    private @Nullable HeldTransaction find(
+            TransactionId transaction, @Nullable HeldSession standIn, @Nullable SessionProfile profile) {
+        return find(transaction, held -> held.session().equals(standIn) || (profile != null && held.suits(profile)));
     }
 
     private @Nullable HeldTransaction find(TransactionId transaction, Predicate<HeldTransaction> condition) {
@@ -179,25 +199,35 @@ public final class HeldTransactions implements AutoCloseable {
         if (applicationConnection.session().modified() && holds(scope.transaction())) {
             throw Refusals.sessionChangedBySql(scope.transaction());
         }
-        SessionProfile profile = holds(scope.transaction()) || hasEnded(scope.transaction())
-                ? applicationConnection.profile(scope.transaction())
-                : applicationConnection.profileBeforeHolding(scope.transaction(), sessionMark, scope.timeLeft());
+        TransactionId transaction = scope.transaction();
+        HeldSession standIn = applicationConnection.standIn(transaction);
+        boolean isFirst = !holds(transaction) && !hasEnded(transaction);
+        boolean defers = isFirst && applicationConnection.mayDeferProfile(transaction);
+        SessionProfile profile = isFirst && !defers
+                ? applicationConnection.profileBeforeHolding(transaction, sessionMark, scope.timeLeft())
+                : null;
         HeldWork.Kind kind = kindOf(applicationConnection);
         while (true) {
             HeldTransaction held;
             boolean isNew = false;
             synchronized (this) {
-                held = findOpen(scope, profile);
-                if (held == null) {
+                held = findOpen(scope, standIn, profile);
+                if (held == null
+                        && (profile == null ? defers && !holds(transaction) : areAllProfilesRead(transaction))) {
                     held = create(scope, applicationConnection, profile, factory);
                     isNew = true;
                 }
+            }
+            if (held == null) {
+                // Only the profiles show whether this work joins a held transaction or needs its own.
+                profile = readProfiles(transaction, applicationConnection);
+                continue;
             }
             if (isNew) {
                 return beginFirst(scope, held, applicationConnection, kind);
             }
             held.checkSagaTurn(scope);
-            held.session().checkIsolation(scope, applicationConnection.requestedIsolation(), profile);
+            held.checkIsolation(scope, applicationConnection.requestedIsolation(), profile);
             applicationConnection.returnToPool();
             HeldWork work = new HeldWork(scope, BranchTransaction.assignId(scope.branches(), tag), held, kind);
             try {
@@ -214,12 +244,17 @@ public final class HeldTransactions implements AutoCloseable {
         }
     }
 
+    private boolean areAllProfilesRead(TransactionId transaction) {
+        return find(transaction, held -> held.session().profile() == null) == null;
+    }
+
     /**
      * Returns the open held transaction, if any. If it has ended without losing work, waits until its connection is
      * released.
      */
-    private @Nullable HeldTransaction findOpen(BranchScope scope, SessionProfile profile) {
-        HeldTransaction held = find(scope.transaction(), profile);
+    private @Nullable HeldTransaction findOpen(
+            BranchScope scope, @Nullable HeldSession standIn, @Nullable SessionProfile profile) {
+        HeldTransaction held = find(scope.transaction(), standIn, profile);
         while (held != null && held.isRestartable()) {
             long remaining = scope.timeLeft().toMillis();
             try {
@@ -233,7 +268,7 @@ public final class HeldTransactions implements AutoCloseable {
             if (remaining <= 0) {
                 throw new BranchRefusedException(scope.transaction(), "it has timed out");
             }
-            held = find(scope.transaction(), profile);
+            held = find(scope.transaction(), standIn, profile);
         }
         return held;
     }
@@ -270,7 +305,7 @@ public final class HeldTransactions implements AutoCloseable {
     private HeldTransaction create(
             BranchScope scope,
             ApplicationConnection applicationConnection,
-            SessionProfile profile,
+            @Nullable SessionProfile profile,
             BranchFactory factory)
             throws SQLException {
         Place place = tryTakePlace(scope).orElseThrow(() -> admission.full(scope, "this one has no place"));
@@ -302,7 +337,7 @@ public final class HeldTransactions implements AutoCloseable {
     private HeldTransaction newHeld(
             BranchScope scope,
             ApplicationConnection applicationConnection,
-            SessionProfile profile,
+            @Nullable SessionProfile profile,
             BranchFactory factory)
             throws SQLException {
         int ordinal = branchesOf(scope.transaction()).stream()
