@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.transaction.branch.Gid;
@@ -16,6 +17,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.LocalMySql;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -58,6 +60,24 @@ class XaCrashIT {
     private void eventually(Order order, BranchKey key, Object result) {
         await().atMost(LIMIT).pollDelay(Duration.ZERO).ignoreExceptions().until(() -> fixture.send(order, key)
                 .equals(result));
+    }
+
+    @Test
+    void commitAfterARestartIsProvenByTheFenceRow() throws IOException {
+        try (RoundTripCounter wire = new RoundTripCounter(SERVER.port());
+                XaFixture counted = new XaFixture(wire.before(fixture.database))) {
+            counted.send(Order.COMMIT, counted.prepare("before"));
+            BranchKey key = counted.prepare("restarted");
+            SERVER.crash();
+            SERVER.restart();
+
+            String sent = wire.sentDuring(() -> await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> counted.send(Order.COMMIT, key) == CommitResult.DONE));
+
+            assertThat(sent.substring(sent.lastIndexOf("xa commit"))).contains(XaPhaseTwoIT.FENCE_QUERY);
+            assertThat(counted.notes()).containsExactly("before", "restarted");
+        }
     }
 
     @Test

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +52,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("mysql")
 class XaPhaseTwoIT {
+
+    static final String FENCE_QUERY = "select kind from";
 
     private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();
 
@@ -258,6 +261,32 @@ class XaPhaseTwoIT {
 
         assertThat(fixture.plain.queryForList("select transaction_id from concordat_fence", String.class))
                 .containsExactly(key.transaction().value());
+    }
+
+    @Test
+    void commitSkipsTheFenceQueryOnlyForABranchThatThisInstanceSawMySqlDetach() throws IOException {
+        try (RoundTripCounter wire = new RoundTripCounter(MySqlServer.shared().port());
+                XaFixture counted = new XaFixture(wire.before(fixture.database))) {
+            counted.phaseTwo.setMaximumPoolSize(1);
+            Function<BranchKey, String> commit = branch -> wire.sentDuring(
+                    () -> assertThat(counted.send(Order.COMMIT, branch)).isEqualTo(CommitResult.DONE));
+            counted.send(Order.COMMIT, counted.prepare("a"));
+
+            BranchKey own = counted.prepare("b");
+            assertThat(commit.apply(own).contains(FENCE_QUERY))
+                    .isEqualTo(MySqlServer.shared().isMariaDb());
+            assertThat(commit.apply(own)).as("a repeated order").contains(FENCE_QUERY);
+            assertThat(commit.apply(fixture.prepare("c")))
+                    .as("prepared by another instance")
+                    .containsSubsequence("xa commit", FENCE_QUERY);
+
+            BranchKey beforeReconnect = counted.prepare("d");
+            counted.phaseTwo.getHikariPoolMXBean().softEvictConnections();
+            assertThat(commit.apply(beforeReconnect))
+                    .as("in a new session, which may be on another server")
+                    .containsSubsequence("xa commit", FENCE_QUERY);
+        }
+        assertThat(fixture.notes()).containsExactly("a", "b", "c", "d");
     }
 
     /** A local transaction has one COMMIT in place of these, and the driver's own statements are the same in both. */

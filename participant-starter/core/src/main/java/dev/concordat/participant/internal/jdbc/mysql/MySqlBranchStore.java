@@ -17,7 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
-/** The branches of one schema in MySQL or MariaDB. The server's response to XA COMMIT proves nothing; the fence does. */
+/**
+ * The branches of one schema in MySQL or MariaDB. The fence row proves a commit. The server's response to XA COMMIT does
+ * so only for {@link DetachedBranches}.
+ */
 final class MySqlBranchStore implements BranchStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(MySqlBranchStore.class);
@@ -25,6 +28,7 @@ final class MySqlBranchStore implements BranchStore {
     private final MySqlDatabase database;
     private final XaRecover xaRecover;
     private final TableEngines engines;
+    private final DetachedBranches detached = new DetachedBranches();
 
     MySqlBranchStore(MySqlDatabase database) {
         this.database = database;
@@ -34,7 +38,7 @@ final class MySqlBranchStore implements BranchStore {
 
     @Override
     public OpenBranch open(BranchStart start) {
-        return new XaBranch(start, database, engines, xaRecover);
+        return new XaBranch(start, database, engines, xaRecover, detached);
     }
 
     /** Any user may finish any prepared transaction. */
@@ -72,8 +76,11 @@ final class MySqlBranchStore implements BranchStore {
     @Override
     public WriteResult commit(Gid.Owner owner, String text, @Nullable String role) {
         Gid gid = Gid.parse(owner, text).orElseThrow();
+        long epoch = database.epoch();
+        boolean wasDetached = detached.remove(gid, epoch);
         PhaseTwoPlan.Effect effect = finish("xa commit ", gid);
-        if (effect == PhaseTwoPlan.Effect.DONE && !isCommitted(gid)) {
+        boolean proven = wasDetached && database.epoch() == epoch;
+        if (effect == PhaseTwoPlan.Effect.DONE && !proven && !isCommitted(gid)) {
             LOG.error(
                     "The server reported a commit that did not happen. The branch keeps its locks, and is committed after the"
                             + " database server has been restarted, transaction={}, branch={}",
@@ -91,8 +98,10 @@ final class MySqlBranchStore implements BranchStore {
     }
 
     @Override
-    public WriteResult rollBack(Gid.Owner owner, String gid, @Nullable String role) {
-        return new WriteResult(finish("xa rollback ", Gid.parse(owner, gid).orElseThrow()), false);
+    public WriteResult rollBack(Gid.Owner owner, String text, @Nullable String role) {
+        Gid gid = Gid.parse(owner, text).orElseThrow();
+        detached.remove(gid, database.epoch());
+        return new WriteResult(finish("xa rollback ", gid), false);
     }
 
     /** MariaDB's driver logs a warning for each error, so there the server handles the expected one. */

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class MySqlDatabase {
     private final DataSource dataSource;
     private final JdbcOperations jdbc;
     private final AtomicReference<@Nullable SchemaInfo> schemaInfo = new AtomicReference<>();
+    private final AtomicLong epoch = new AtomicLong();
 
     private record SchemaInfo(String schema, boolean mariaDb, FenceTable fence) {}
 
@@ -62,6 +64,15 @@ final class MySqlDatabase {
 
     void clearCache() {
         schemaInfo.set(null);
+        epoch.incrementAndGet();
+    }
+
+    /**
+     * Returns a number that changes before {@link #writeOnPrimary} first uses a session, and when the connections reach
+     * another database. No session survives a restart or a failover, so a write after one has a later epoch.
+     */
+    long epoch() {
+        return epoch.get();
     }
 
     private SchemaInfo schemaInfo() {
@@ -106,10 +117,13 @@ final class MySqlDatabase {
     void writeOnPrimary(Write write) {
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
             Sessions.Session session = sessions.of(PhysicalConnection.find(connection));
-            if (!session.onPrimary && isReplica(connection)) {
-                throw new SQLException("The database is a read-only replica", SqlStates.READ_ONLY_TRANSACTION);
+            if (!session.onPrimary) {
+                if (isReplica(connection)) {
+                    throw new SQLException("The database is a read-only replica", SqlStates.READ_ONLY_TRANSACTION);
+                }
+                epoch.incrementAndGet();
+                session.onPrimary = true;
             }
-            session.onPrimary = true;
             write.execute(connection);
             return true;
         });

@@ -40,6 +40,9 @@ final class XaBranch implements OpenBranch {
     private final MySqlDatabase database;
     private final TableEngines engines;
     private final XaRecover xaRecover;
+    private final DetachedBranches detached;
+    private final long epoch;
+    private final boolean mariaDb;
     private final MySqlConversation conversation;
     private final TemporaryTables temporaryTables;
     private final XaStatements xa;
@@ -63,19 +66,27 @@ final class XaBranch implements OpenBranch {
         IN_DOUBT
     }
 
-    XaBranch(BranchStart start, MySqlDatabase database, TableEngines engines, XaRecover xaRecover) {
+    XaBranch(
+            BranchStart start,
+            MySqlDatabase database,
+            TableEngines engines,
+            XaRecover xaRecover,
+            DetachedBranches detached) {
         this.key = start.key();
         this.start = start;
         this.driver = (MySqlDriverView) start.driver();
         this.database = database;
         this.engines = engines;
         this.xaRecover = xaRecover;
+        this.detached = detached;
+        this.epoch = database.epoch();
+        this.mariaDb = database.isMariaDb();
         this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
         this.temporaryTables = new TemporaryTables(database);
         this.lockTimeoutSeconds = LockTimeouts.seconds(start.lockTimeout());
-        this.resetsLockTimeout = database.isMariaDb() && lockTimeoutSeconds > 0;
+        this.resetsLockTimeout = mariaDb && lockTimeoutSeconds > 0;
         this.xa = new XaStatements(
-                database.isMariaDb(),
+                mariaDb,
                 Xid.of(new Gid(start.owner(), key, Xid.gidTimeout(start.paddedXaNames())), database.schema()),
                 resetsLockTimeout ? List.of(LockTimeouts.reset(lockTimeoutSeconds)) : List.of());
         this.readOnly = start.readOnly() || start.session().standby();
@@ -290,6 +301,8 @@ final class XaBranch implements OpenBranch {
         if (driver.state() != DriverView.State.IDLE) {
             // The server has not detached the transaction, and no other session can finish it while this one lives.
             BorrowedConnection.discard(connection);
+        } else if (!mariaDb && driver.isSessionOf(connection)) {
+            detached.record(gid, epoch);
         }
     }
 
@@ -304,12 +317,7 @@ final class XaBranch implements OpenBranch {
         conversation.unmark().ifPresent(writes::add);
         writes.add(database.fence().insertWork(start.owner(), fenceKey, XaTimeouts.createdAt(start.timeLeft())));
         try {
-            send(
-                    command,
-                    connection,
-                    writes,
-                    database.isMariaDb() || strict || engines.anyIsNonTransactional(),
-                    context);
+            send(command, connection, writes, mariaDb || strict || engines.anyIsNonTransactional(), context);
         } catch (SQLException e) {
             if (phase != Phase.ACTIVE
                     || MySqlErrors.of(e) != MySqlErrors.SIGNAL
