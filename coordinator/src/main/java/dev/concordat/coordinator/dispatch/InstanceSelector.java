@@ -59,6 +59,16 @@ final class InstanceSelector {
         return candidates.get(cursor).address();
     }
 
+    /** Returns the address of one of the target's instances, or null if it has no lease or is skipped. */
+    @Nullable
+    String addressOf(String instance, CoordinatorState state, long now) {
+        Instance found = state.directory().find(callTarget.participant(), instance);
+        if (found == null || !found.isUp(state.now())) {
+            return null;
+        }
+        return skippedUntil.getOrDefault(found.address(), now) <= now ? found.address() : null;
+    }
+
     /** Returns the number of addresses to try. */
     int size(CoordinatorState state) {
         return callTarget.callback() != null || callTarget.instance() != null

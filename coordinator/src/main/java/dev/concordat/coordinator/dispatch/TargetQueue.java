@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.dispatch;
 
 import dev.concordat.coordinator.runtime.CircuitState;
+import dev.concordat.coordinator.transaction.Branch;
+import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Undelivered;
@@ -10,7 +12,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks one target's branches that await delivery, and its in-flight calls. */
+/**
+ * Tracks one target's branches that await delivery, and its in-flight calls. The first attempt of a commit goes to the
+ * instance that prepared the branch, if the branch names one: any other must look it up in the database first.
+ */
 final class TargetQueue {
 
     /** The maximum number of branches in a call that probes whether the target has recovered. */
@@ -25,7 +30,7 @@ final class TargetQueue {
      */
     static final long LINGER_MILLIS = 50;
 
-    /** How many batches' worth of branches are scanned to fill one call when commits and aborts are interleaved. */
+    /** How many batches' worth of branches are scanned to fill one call when decisions or instances are interleaved. */
     private static final int MAX_SCAN = 4;
 
     final CallTarget callTarget;
@@ -38,6 +43,8 @@ final class TargetQueue {
     private int branchesInFlight;
     private int branchCount;
     private boolean hasUnreachable;
+    /** Whether the last call left due branches to other instances. Their calls complete that batch, so they do not linger. */
+    private boolean split;
 
     TargetQueue(CallTarget callTarget, DispatchSettings settings, CircuitBreakers circuitBreakers, int start) {
         this.callTarget = callTarget;
@@ -60,7 +67,7 @@ final class TargetQueue {
         if (wakeAt(now) > now) {
             return new DueWork(null, List.of(), obsolete);
         }
-        String address = instanceSelector.next(state, now);
+        String address = selectAddress(waiting.first(), state, now);
         if (address == null) {
             blockedUntil = now + RECHECK_MILLIS;
             return new DueWork(null, takeDue(now), obsolete);
@@ -69,7 +76,7 @@ final class TargetQueue {
             blockedUntil = now + RECHECK_MILLIS;
             return new DueWork(null, callTarget.instance() == null ? List.of() : takeDue(now), obsolete);
         }
-        List<Delivery> batch = takeBatch(now, state, obsolete);
+        List<Delivery> batch = takeBatch(address, now, state, obsolete);
         if (batch.isEmpty()) {
             circuitBreakers.release(callTarget);
             return new DueWork(null, List.of(), obsolete);
@@ -77,6 +84,36 @@ final class TargetQueue {
         callsInFlight++;
         branchesInFlight += batch.size();
         return new DueWork(new DeliveryCall(callTarget, address, batch), List.of(), obsolete);
+    }
+
+    private @Nullable String selectAddress(PendingDelivery first, CoordinatorState state, long now) {
+        String preparer = preparerOf(first, state, now);
+        if (preparer != null && !first.failureReported) {
+            return preparer;
+        }
+        String address = instanceSelector.next(state, now);
+        // The first attempt was no turn of the rotation, which could therefore repeat it.
+        return first.failures == 1 && preparer != null && preparer.equals(address)
+                ? instanceSelector.next(state, now)
+                : address;
+    }
+
+    /** Returns the address of the instance that prepared a committed branch, or null if it is unknown or unavailable. */
+    private @Nullable String preparerOf(PendingDelivery pendingDelivery, CoordinatorState state, long now) {
+        if (!callTarget.isParticipant()
+                || isProbing()
+                || !(state.table().find(pendingDelivery.key.transaction()) instanceof Committing committing)) {
+            return null;
+        }
+        Branch branch = committing.branches().find(pendingDelivery.key.branch());
+        String instance = branch == null ? null : branch.instance();
+        return instance == null ? null : instanceSelector.addressOf(instance, state, now);
+    }
+
+    private boolean belongsElsewhere(
+            PendingDelivery pendingDelivery, String address, CoordinatorState state, long now) {
+        String preparer = pendingDelivery.failureReported ? null : preparerOf(pendingDelivery, state, now);
+        return preparer != null && !preparer.equals(address);
     }
 
     /** Returns when {@link #next} may have work, not considering calls that end earlier. */
@@ -89,7 +126,7 @@ final class TargetQueue {
         }
         // While each branch can have a call of its own, waiting would only keep its rows locked.
         boolean needsBatch = branchesInFlight + waiting.size() > settings.maxConcurrentCalls();
-        boolean mayLinger = callsInFlight > 0 && needsBatch && waiting.size() < settings.maxBatch();
+        boolean mayLinger = !split && callsInFlight > 0 && needsBatch && waiting.size() < settings.maxBatch();
         return Math.max(waiting.first().dueAt + (mayLinger ? LINGER_MILLIS : 0), blockedUntil);
     }
 
@@ -109,13 +146,14 @@ final class TargetQueue {
         return due;
     }
 
-    private List<Delivery> takeBatch(long now, CoordinatorState state, List<PendingDelivery> obsolete) {
+    private List<Delivery> takeBatch(String address, long now, CoordinatorState state, List<PendingDelivery> obsolete) {
         boolean probing = isProbing();
         int limit = probing ? Math.min(PROBE_BATCH_SIZE, settings.maxBatch()) : settings.maxBatch();
         List<Delivery> batch = new ArrayList<>();
         List<PendingDelivery> taken = new ArrayList<>();
         Decision decision = null;
         int scanned = 0;
+        split = false;
         for (PendingDelivery pendingDelivery : waiting) {
             boolean full = batch.size() == limit || scanned++ == limit * MAX_SCAN;
             if (full || (!probing && pendingDelivery.dueAt > now)) {
@@ -124,6 +162,8 @@ final class TargetQueue {
             Delivery delivery = find(state, pendingDelivery.key);
             if (delivery == null) {
                 obsolete.add(pendingDelivery);
+            } else if (belongsElsewhere(pendingDelivery, address, state, now)) {
+                split = true;
             } else if (decision == null || decision == delivery.decision()) {
                 decision = delivery.decision();
                 batch.add(delivery);

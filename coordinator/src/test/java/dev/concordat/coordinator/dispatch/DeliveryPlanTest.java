@@ -567,20 +567,6 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void anyInstanceCommitsAPreparedBranch() {
-            List<String> called = new ArrayList<>();
-            for (int i = 0; i < 3; i++) {
-                core.commit(held("1", "clinic", "i-2", Vote.PREPARED));
-                loadAll();
-                advancePastBatchDelay();
-                called.add(only().address());
-            }
-
-            assertThat(called)
-                    .containsExactlyInAnyOrder("http://localhost:11", "http://localhost:12", "http://localhost:13");
-        }
-
-        @Test
         void anyInstanceAbortsAPreparedBranch() {
             List<String> called = new ArrayList<>();
             for (int i = 0; i < 3; i++) {

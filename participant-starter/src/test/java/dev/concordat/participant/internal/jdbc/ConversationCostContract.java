@@ -5,6 +5,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
@@ -59,7 +60,13 @@ public abstract class ConversationCostContract {
     /** Returns the database of the instance {@code i-1}, whose connections pass the counter. */
     protected abstract ParticipatingDatabase database();
 
+    /** Returns the resource of a second instance, whose connections pass the counter. */
+    protected abstract JdbcResource otherInstance();
+
     protected abstract Cost expected();
+
+    /** Returns the round trips of a commit by an instance that did not prepare the branch. */
+    protected abstract int phaseTwoElsewhere();
 
     /** Returns the round trips of one query for other holders. */
     protected abstract int holderQuery();
@@ -83,6 +90,23 @@ public abstract class ConversationCostContract {
 
         assertThat(cost.firstCall()).isEqualTo(expected().firstCall() + holderQuery());
         assertThat(cost.laterCall()).isEqualTo(expected().laterCall());
+    }
+
+    @Test
+    void anotherInstanceCommitsAfterALookup() {
+        HolderLocator locator = locator();
+        List<Integer> commits = new ArrayList<>();
+        for (int run = 0; run < 5; run++) {
+            BranchKey key = PooledService.newKey("1");
+            call(locator, key, 1, HolderList.EMPTY);
+            vote(key);
+            commits.add(wire().during(() ->
+                    assertThat(otherInstance().commit(key).result()).isEqualTo(CommitResult.DONE)));
+            // The preparer may still receive the order, after a pause.
+            commit(key);
+        }
+
+        assertThat(Collections.min(commits)).isEqualTo(phaseTwoElsewhere());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.verification.support.MySqlServer;
@@ -24,11 +25,13 @@ class XaConversationCostIT extends ConversationCostContract {
             new RoundTripCounter(MySqlServer.shared().port());
     private final XaFixture fixture =
             new XaFixture(wire.before(MySqlServer.shared().createDatabase()));
+    private final XaFixture other = new XaFixture(fixture.database, fixture.database, XaFixture.OWNER, "i-2");
 
     XaConversationCostIT() throws IOException {}
 
     @AfterAll
     void close() throws IOException {
+        other.close();
         fixture.close();
         wire.close();
     }
@@ -36,6 +39,16 @@ class XaConversationCostIT extends ConversationCostContract {
     @Override
     protected RoundTripCounter wire() {
         return wire;
+    }
+
+    @Override
+    protected JdbcResource otherInstance() {
+        return other.resource;
+    }
+
+    @Override
+    protected int phaseTwoElsewhere() {
+        return 5;
     }
 
     @Override

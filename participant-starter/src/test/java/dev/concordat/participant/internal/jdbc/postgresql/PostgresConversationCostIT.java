@@ -6,6 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -24,6 +25,7 @@ class PostgresConversationCostIT extends ConversationCostContract {
     private final HikariDataSource pool = pool();
     private final HikariDataSource phaseTwo = pool();
     private final JdbcFixture fixture = new JdbcFixture(direct, phaseTwo).withTables();
+    private final JdbcFixture other = new JdbcFixture(direct, phaseTwo);
     private final DataSource dataSource = fixture.enlist(pool);
 
     PostgresConversationCostIT() throws IOException {}
@@ -39,6 +41,7 @@ class PostgresConversationCostIT extends ConversationCostContract {
 
     @AfterAll
     void close() throws IOException {
+        other.resource().held().close();
         fixture.resource().held().close();
         pool.close();
         phaseTwo.close();
@@ -48,6 +51,16 @@ class PostgresConversationCostIT extends ConversationCostContract {
     @Override
     protected RoundTripCounter wire() {
         return wire;
+    }
+
+    @Override
+    protected JdbcResource otherInstance() {
+        return other.resource();
+    }
+
+    @Override
+    protected int phaseTwoElsewhere() {
+        return 4;
     }
 
     @Override

@@ -263,6 +263,14 @@ public final class BranchRegistry {
         return list().completionIntent(causes.first().orElse(null));
     }
 
+    /** Makes a commit name this instance for the held branches that it has prepared. */
+    public synchronized CompletionIntent withPreparers(CompletionIntent intent) {
+        return intent instanceof CompletionIntent.Commit commit
+                ? new CompletionIntent.Commit(
+                        commit.branches().stream().map(held::withPreparer).toList())
+                : intent;
+    }
+
     /** Returns, for the held branches whose total is known, the sum of the receipts that this context has accepted. */
     public synchronized Map<BranchId, Long> receipts() {
         return held.totals();

@@ -38,6 +38,7 @@ final class HeldBranches {
 
     private final Map<BranchId, Holder> held = new LinkedHashMap<>();
     private final Map<BranchId, Holder> leftOut = new LinkedHashMap<>();
+    private final Map<BranchId, Holder> voted = new LinkedHashMap<>();
     private final Set<BranchId> heldLocally = new LinkedHashSet<>();
 
     /** Further branches of the commit that calls could reach: those of a saga's earlier turns, and the initiator's after its vote. */
@@ -177,7 +178,7 @@ final class HeldBranches {
 
     /** Records that the branch has voted and is no longer held open; {@code hasCalls} if incoming calls have work in it. */
     void recordVote(BranchId branch, boolean hasCalls) {
-        held.remove(branch);
+        Optional.ofNullable(held.remove(branch)).ifPresent(holder -> voted.put(branch, holder));
         if (hasCalls) {
             alsoListed.add(branch);
         }
@@ -223,6 +224,17 @@ final class HeldBranches {
         List<BranchRequest> requests = new ArrayList<>();
         held.forEach((branch, holder) -> requests.add(holder.request(branch)));
         return requests;
+    }
+
+    /**
+     * Adds the instance to a branch that the initiator has prepared, so that it receives the commit order. Only if the list
+     * names other instances anyway, because coordinators that predate conversations reject the field.
+     */
+    BranchRequest withPreparer(BranchRequest listed) {
+        Holder holder = voted.get(new BranchId(listed.branch()));
+        return holder == null || held.isEmpty() || !Vote.PREPARED.wireName().equals(listed.vote())
+                ? listed
+                : new BranchRequest(listed.branch(), listed.participant(), listed.vote(), null, holder.instance());
     }
 
     /** Returns the held branches that must be aborted, regardless of the transaction's outcome. */

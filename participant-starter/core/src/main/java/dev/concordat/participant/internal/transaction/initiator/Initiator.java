@@ -134,7 +134,8 @@ public final class Initiator {
                 return step.get();
             }
         }
-        return CompletionPlan.of(intent);
+        // Not earlier: a saga's list must equal what its turns have enlisted.
+        return CompletionPlan.of(scope.branches().withPreparers(intent));
     }
 
     private static boolean listsAllBranches(BranchScope scope) {

@@ -9,6 +9,7 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,30 @@ class HeldBranchesTest {
         assertThat(registry.rollbackCause()).isEmpty();
         assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Commit(List.of(request("1", "ledger", "i-1"))));
+    }
+
+    private void prepareOwnBranch() {
+        BranchId own = registry.local().open();
+        registry.local().recordJoin(own, own, "own", LocalWork.UNKNOWN);
+        registry.local().recordHeldVote(own, Vote.PREPARED, ReceiptsHeader.voteDetail(0), false);
+    }
+
+    @Test
+    void commitNamesTheInitiatorAsThePreparerOfItsOwnBranch() {
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
+        prepareOwnBranch();
+
+        assertThat(registry.withPreparers(registry.sealForCompletion()))
+                .isEqualTo(new CompletionIntent.Commit(List.of(
+                        new BranchRequest("2", "bank", "prepared", null, "own"), request("1", "ledger", "i-1"))));
+    }
+
+    @Test
+    void commitWithoutOtherHoldersNamesNoInstance() {
+        prepareOwnBranch();
+
+        assertThat(registry.withPreparers(registry.sealForCompletion()))
+                .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "bank", "prepared", null))));
     }
 
     @Test
