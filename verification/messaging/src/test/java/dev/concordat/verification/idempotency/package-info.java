@@ -1,4 +1,4 @@
-/** Tests idempotency keys with JPA entities, and stored values across deployments. */
+/** Tests idempotency keys in requests and listeners, with JPA entities, and their stored values across deployments. */
 @NullMarked
 package dev.concordat.verification.idempotency;
 

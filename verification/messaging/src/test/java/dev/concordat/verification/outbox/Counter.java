@@ -4,7 +4,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
 @Entity
-class Counter {
+public class Counter {
     @Id
     String name = "";
 

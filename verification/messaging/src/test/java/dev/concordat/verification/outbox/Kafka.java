@@ -17,9 +17,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 
 /** One embedded broker for all tests. It creates no topics automatically. */
-final class Kafka {
+public final class Kafka {
 
-    static final EmbeddedKafkaKraftBroker BROKER = start();
+    public static final EmbeddedKafkaKraftBroker BROKER = start();
 
     private Kafka() {}
 
@@ -40,17 +40,17 @@ final class Kafka {
         return broker;
     }
 
-    static String newTopic() {
+    public static String newTopic() {
         return create("t-" + UUID.randomUUID(), Map.of());
     }
 
-    static String create(String topic, Map<String, String> settings) {
+    public static String create(String topic, Map<String, String> settings) {
         BROKER.addTopics(new NewTopic(topic, 1, (short) 1).configs(settings));
         return topic;
     }
 
     /** Returns everything that the topic holds now. */
-    static List<ConsumerRecord<String, String>> records(String topic) {
+    public static List<ConsumerRecord<String, String>> records(String topic) {
         List<TopicPartition> partition = List.of(new TopicPartition(topic, 0));
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", BROKER.getBrokersAsString(), "fetch.max.wait.ms", "20"),

@@ -16,11 +16,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A RabbitMQ node from the rabbitmq-server package, with its own port mapper and files, on loopback only. */
-final class Rabbit implements AutoCloseable {
+public final class Rabbit implements AutoCloseable {
 
     private static final String SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
-    final int port = Ports.free();
+    public final int port = Ports.free();
 
     private final int mapperPort = Ports.free();
     private final int distributionPort = Ports.free();
@@ -29,7 +29,7 @@ final class Rabbit implements AutoCloseable {
     private final Process mapper;
     private @Nullable Process node;
 
-    Rabbit() {
+    public Rabbit() {
         try {
             directory = Files.createTempDirectory("concordat-rabbit");
             leash = ProcessReaper.start(directory);

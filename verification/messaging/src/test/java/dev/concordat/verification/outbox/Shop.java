@@ -20,15 +20,15 @@ import org.springframework.transaction.annotation.Transactional;
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @Import(Shop.Work.class)
-class Shop {
+public class Shop {
 
     static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
     /** The auto-configurations to exclude for plain JDBC transactions. */
-    static final String JPA = "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration,"
+    public static final String JPA = "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration,"
             + "org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration";
 
-    static void use(Database database, DynamicPropertyRegistry registry) {
+    public static void use(Database database, DynamicPropertyRegistry registry) {
         registry.add("spring.datasource.url", database::url);
         registry.add("spring.datasource.username", database::user);
         registry.add("spring.datasource.password", database::password);
@@ -60,7 +60,7 @@ class Shop {
     }
 
     /** Runs code in each kind of transaction. */
-    static class Work {
+    public static class Work {
         @GlobalTransactional
         public void global(Runnable work) {
             work.run();

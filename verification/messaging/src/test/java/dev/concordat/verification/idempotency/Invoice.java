@@ -1,4 +1,4 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.verification.idempotency;
 
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;

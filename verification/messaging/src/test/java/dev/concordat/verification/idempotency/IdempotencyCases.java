@@ -1,4 +1,4 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.verification.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +24,8 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
+import dev.concordat.verification.outbox.Counter;
+import dev.concordat.verification.outbox.Shop;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
@@ -62,6 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -71,6 +74,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
@@ -81,10 +85,10 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The behaviour of idempotency keys on every database. */
-@SpringBootTest
+@SpringBootTest(classes = Shop.class)
 @ConcordatTest
 @DirtiesContext
-@Import(IdempotencyCases.Payments.class)
+@Import({IdempotencyCases.Payments.class, IdempotencyCases.Entities.class})
 abstract class IdempotencyCases {
 
     private final String key = UUID.randomUUID().toString();
@@ -692,5 +696,12 @@ abstract class IdempotencyCases {
 
         concordat.forgetIdempotencyKeys();
         assertThat(pay().run()).isEqualTo(4);
+    }
+
+    static class Entities {
+        @Bean
+        PersistenceManagedTypes managedTypes() {
+            return PersistenceManagedTypes.of(Counter.class.getName(), Invoice.class.getName());
+        }
     }
 }

@@ -1,4 +1,4 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.verification.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +15,8 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
+import dev.concordat.verification.outbox.Kafka;
+import dev.concordat.verification.outbox.Shop;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
@@ -61,6 +63,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** Redelivers messages to listeners with idempotency keys. The keys are in a second database, whose pool has no default settings. */
 @SpringBootTest(
+        classes = Shop.class,
         properties = {
             "spring.autoconfigure.exclude=" + Shop.JPA,
             "spring.artemis.broker-url=" + KeyedListenersIT.JMS_URL,

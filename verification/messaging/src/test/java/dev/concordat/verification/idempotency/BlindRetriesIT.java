@@ -1,11 +1,14 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.verification.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.test.internal.coordinator.Faults;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
-import dev.concordat.verification.outbox.KeyedService.Fault;
+import dev.concordat.verification.idempotency.KeyedService.Fault;
+import dev.concordat.verification.outbox.Kafka;
+import dev.concordat.verification.outbox.Rabbit;
+import dev.concordat.verification.outbox.Shop;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.CoordinatorLauncher;
 import dev.concordat.verification.support.CoordinatorNode;

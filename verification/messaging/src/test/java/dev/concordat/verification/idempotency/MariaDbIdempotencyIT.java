@@ -1,5 +1,6 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.verification.idempotency;
 
+import dev.concordat.verification.outbox.Shop;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlServer;
 import org.junit.jupiter.api.Tag;

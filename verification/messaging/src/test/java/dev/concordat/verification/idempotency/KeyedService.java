@@ -1,9 +1,10 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.verification.idempotency;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.tcc.TccBranch;
+import dev.concordat.verification.outbox.Shop;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
