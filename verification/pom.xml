@@ -28,6 +28,8 @@
           <java>
             <includes combine.children="append">
               <include>lra/src/*/java/**/*.java</include>
+              <!-- These have another parent. -->
+              <include>boot-*/src/*/java/**/*.java</include>
             </includes>
           </java>
         </configuration>
@@ -43,6 +45,7 @@
         <module>../sample-bank</module>
         <module>stack</module>
         <module>apps</module>
+        <module>boot</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>

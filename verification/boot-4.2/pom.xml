@@ -2,40 +2,19 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
   xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- The parent of an application, so that dependencies resolve as they do for users. -->
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.1</version>
-    <relativePath/>
+    <groupId>dev.concordat</groupId>
+    <artifactId>concordat-verification-boot</artifactId>
+    <version>0.7.0</version>
+    <relativePath>../boot</relativePath>
   </parent>
-  <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-boot42</artifactId>
-  <version>0.7.0</version>
   <name>Concordat :: verification :: Spring Boot 4.2</name>
   <description>Checks the starter against Spring Boot 4.2, and resolves the class path of the bookshop on it</description>
   <properties>
-    <java.version>17</java.version>
-    <spotless.check.skip>true</spotless.check.skip>
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <tests.totals-only>true</tests.totals-only>
-    <maven.install.skip>true</maven.install.skip>
-    <skipTests>false</skipTests>
-    <skip.unit.tests>${skipTests}</skip.unit.tests>
-    <unit.excluded>long &amp; !smoke</unit.excluded>
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.0</spring-cloud.version>
   </properties>
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-dependencies</artifactId>
-        <version>2026.0.0</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
   <dependencies>
     <!-- The dependencies of the bookshop. -->
     <dependency>
@@ -55,92 +34,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webclient</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-data-jpa</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-cache</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-actuator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-openfeign</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-    </dependency>
 
-    <!-- The other artifacts that LinkageTest checks, and their optional dependencies. -->
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-test</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-testcontainers</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mariadb.jdbc</groupId>
-      <artifactId>mariadb-java-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.mysql</groupId>
-      <artifactId>mysql-connector-j</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.flywaydb</groupId>
-      <artifactId>flyway-core</artifactId>
-      <scope>test</scope>
-      <!-- Flyway's own Jackson 2 would hide one that Concordat brings. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-outbox</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.kafka</groupId>
-      <artifactId>spring-kafka</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.amqp</groupId>
-      <artifactId>spring-rabbit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jms</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.jms</groupId>
-      <artifactId>jakarta.jms-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.httpcomponents.client5</groupId>
-      <artifactId>httpclient5</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-grpc-client</artifactId>
@@ -162,145 +56,12 @@
       <version>5.1.0</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>context-propagation</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-core</artifactId>
-      <version>6.9.2</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-framework-common</artifactId>
-      <version>2.4.0</version>
-      <scope>test</scope>
-    </dependency>
-
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-verification-support</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions><exclusion><groupId>org.testcontainers</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
-            <arg>-Werror</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.0.0</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>2.80.0</version>
-            </palantirJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings</argLine>
-          <excludedGroups>${unit.excluded}</excludedGroups>
-          <skipTests>${skip.unit.tests}</skipTests>
-          <properties>
-            <configurationParameters>
-              junit.jupiter.extensions.autodetection.enabled=true
-              junit.jupiter.extensions.autodetection.include=dev.concordat.*
-              concordat.test.reports=target/surefire-reports
-            </configurationParameters>
-          </properties>
-          <statelessTestsetInfoReporter>
-            <disable>${tests.totals-only}</disable>
-          </statelessTestsetInfoReporter>
-        </configuration>
-      </plugin>
-      <!-- For BootLinesIT in the module features. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>bookshop-class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputFile>${project.build.directory}/classpath.txt</outputFile>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
-  <!-- As in the root pom, which is not the parent of this module. -->
-  <profiles>
-    <profile>
-      <id>long</id>
-      <properties>
-        <unit.excluded></unit.excluded>
-        <tests.totals-only>false</tests.totals-only>
-      </properties>
-    </profile>
-    <profile>
-      <id>exhaustive</id>
-      <properties>
-        <unit.excluded></unit.excluded>
-        <tests.totals-only>false</tests.totals-only>
-      </properties>
-    </profile>
-    <profile>
-      <id>named-unit</id>
-      <activation><property><name>test</name></property></activation>
-      <properties>
-        <unit.excluded></unit.excluded>
-        <tests.totals-only>false</tests.totals-only>
-      </properties>
-    </profile>
-    <profile>
-      <id>lint</id>
-      <properties>
-        <spotless.check.skip>false</spotless.check.skip>
-      </properties>
-    </profile>
-  </profiles>
 </project>
