@@ -85,7 +85,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The behaviour of idempotency keys on every database. */
-@SpringBootTest(classes = Shop.class)
+@SpringBootTest(classes = Shop.class, properties = "concordat.defaults=2027")
 @ConcordatTest
 @DirtiesContext
 @Import({IdempotencyCases.Payments.class, IdempotencyCases.Entities.class})
@@ -95,6 +95,7 @@ abstract class IdempotencyCases {
     private final Request request = new Request(key, 10);
     private final GlobalTransactionOptions once =
             GlobalTransactionOptions.DEFAULTS.withName("once").withIdempotencyKey(key);
+    private final GlobalTransactionOptions lenient = once.withRollbackRules(List.of(), List.of(IOException.class));
     private final GlobalTransactionOptions longSaga = once.withSaga().withTimeout(Duration.ofDays(30));
     private final AtomicInteger runs = new AtomicInteger();
 
@@ -459,7 +460,7 @@ abstract class IdempotencyCases {
 
     @Test
     void exceptionThatCommitsUsesUpTheKey() {
-        assertThatThrownBy(() -> template.execute(once, tx -> {
+        assertThatThrownBy(() -> template.execute(lenient, tx -> {
                     throw new IOException("after " + book());
                 }))
                 .isInstanceOf(IOException.class);
@@ -472,7 +473,7 @@ abstract class IdempotencyCases {
 
     @Test
     void exceptionAfterOnlyReadsLeavesTheKeyFree() {
-        assertThatThrownBy(() -> template.execute(once, tx -> {
+        assertThatThrownBy(() -> template.execute(lenient, tx -> {
                     work.readOnly(() -> jdbc.queryForList("select run from payments"));
                     work.local(() -> {});
                     throw new IOException("unavailable");
