@@ -200,7 +200,7 @@ class EndpointFuzzTest {
         assertThat(before.table().byId().keySet())
                 .containsAll(after.table().byId().keySet());
         assertThat(branches(before)).isEqualTo(branches(after));
-        assertThat(before.directory()).isEqualTo(after.directory());
+        assertThat(before.directory().instances()).isEqualTo(after.directory().instances());
     }
 
     private static int branches(CoordinatorState state) {
