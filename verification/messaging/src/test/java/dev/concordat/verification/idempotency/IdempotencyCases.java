@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.GlobalTransactional;
@@ -206,7 +207,7 @@ abstract class IdempotencyCases {
     private <T> T onAnotherThread(Supplier<T> call) {
         return CompletableFuture.supplyAsync(call, task -> Thread.ofPlatform()
                         .inheritInheritableThreadLocals(false)
-                        .start(task))
+                        .start(GlobalTransactionContext.outside(task)))
                 .join();
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.verification.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.UnstorableResultException;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ class KeyedEntitiesIT extends KeyedShop {
                                 }),
                                 task -> Thread.ofPlatform()
                                         .inheritInheritableThreadLocals(false)
-                                        .start(task))
+                                        .start(GlobalTransactionContext.outside(task)))
                         .join();
                 customer.getWallet().add(10);
                 return 0;

@@ -299,11 +299,11 @@ abstract class OutboxCases {
 
     @Test
     void rejectsAMessageAboveTheSizeLimitAtTheSend() {
-        work.both(() -> {
-            assertThatThrownBy(() -> send("x".repeat(1024 * 1024)))
-                    .hasStackTraceContaining("concordat.outbox.max-message-size");
-            send("x".repeat(900_000));
-        });
+        assertThatThrownBy(() -> work.both(() -> assertThatThrownBy(() -> send("x".repeat(1024 * 1024)))
+                        .hasStackTraceContaining("concordat.outbox.max-message-size")))
+                .as("a refusal that is caught still aborts")
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        work.both(() -> send("x".repeat(900_000)));
 
         assertThat(delivered()).singleElement().asString().hasSize(900_000);
     }
