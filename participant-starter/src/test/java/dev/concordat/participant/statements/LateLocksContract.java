@@ -2,6 +2,7 @@ package dev.concordat.participant.statements;
 
 import static dev.concordat.participant.statements.StatementsService.add;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -131,18 +132,34 @@ abstract class LateLocksContract {
 
     @Test
     void sessionLockThatIsReleasedAfterTheCommitIsNotWarnedOf(CapturedOutput output) throws Exception {
-        service.global(() -> service.local.executeWithoutResult(status -> {
-            lockSession(4);
-            add(service.jdbc, "a");
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    service.jdbc.execute(unlockSql(4));
-                }
-            });
-        }));
+        service.global(() -> service.local.executeWithoutResult(status -> writeAndReleaseAfterCompletion(4)));
 
         assertThat(output).doesNotContain(RELEASE_WARNING);
+    }
+
+    @Test
+    void sessionLockThatIsReleasedAfterARollbackIsNotWarnedOf(CapturedOutput output) {
+        assertThatThrownBy(() -> service.global(() -> service.local.executeWithoutResult(status -> {
+                    writeAndReleaseAfterCompletion(5);
+                    throw new IllegalStateException();
+                })))
+                .isInstanceOf(IllegalStateException.class);
+
+        assertThat(output).doesNotContain(RELEASE_WARNING);
+    }
+
+    /** The synchronization reads the status, and so waits for the outcome. */
+    private void writeAndReleaseAfterCompletion(int key) {
+        lockSession(key);
+        add(service.jdbc, "a");
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                if (status != STATUS_UNKNOWN) {
+                    service.jdbc.execute(unlockSql(key));
+                }
+            }
+        });
     }
 
     private void lockSession(int key) {

@@ -22,7 +22,8 @@ final class LockWarnings {
 
     /** Called for each statement of a global transaction, also between the branches of early prepare. */
     void checkRelease(BranchScope scope, SqlTraits statement) {
-        if (!statement.releasesSessionLock()) {
+        // After a rollback there is no write to protect.
+        if (!statement.releasesSessionLock() || scope.branches().hasFailed()) {
             return;
         }
         String site = SITES.find();

@@ -198,6 +198,11 @@ public final class BranchRegistry {
         return causes.first();
     }
 
+    /** Whether the context is rollback-only, or has rolled back a local transaction that it has not retried. */
+    public synchronized boolean hasFailed() {
+        return rollbackCause().isPresent() || rolledBackWork.awaitsRetry();
+    }
+
     /** Whether work or a call of this context has reached a held branch. */
     public synchronized boolean hasSeenHeldBranch() {
         return held.wasAnySeen();
