@@ -128,6 +128,7 @@ public class Seats {
     @TccBranch(name = "touch", cancel = "undo")
     public void touch(String item) {
         jdbc.update("update fault set text = text where text = ?", item);
+        effect(item, "touch");
     }
 
     @Transactional

@@ -348,7 +348,10 @@ abstract class TccCases {
                             return true;
                         })))
                 .isInstanceOfAny(DataAccessException.class, TransactionException.class, BranchRefusedException.class);
-        assertThat(effects()).isEmpty();
+        // The deadline ends both the try's wait and the transaction that it waits for. Either can come first.
+        if (!effects().isEmpty()) {
+            awaitEffects("touch", "undo");
+        }
     }
 
     private interface Work {
