@@ -42,7 +42,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** Sends through an embedded Artemis, with plain JDBC transactions. */
-@SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
+@SpringBootTest(properties = {"concordat.defaults=2027", "spring.autoconfigure.exclude=" + Shop.JPA})
 @ConcordatTest
 @DirtiesContext
 @Tag("long")

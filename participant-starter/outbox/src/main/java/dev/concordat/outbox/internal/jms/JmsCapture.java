@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.lang.reflect.Field;
 import java.util.Set;
@@ -16,6 +17,7 @@ import org.springframework.jms.connection.JmsResourceHolder;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.destination.DestinationResolver;
 import org.springframework.objenesis.SpringObjenesis;
+import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
@@ -53,6 +55,9 @@ final class JmsCapture implements MethodInterceptor {
         if (method.equals("sendAndReceive")) {
             throw Outbox.unsupported("JmsTemplate.sendAndReceive");
         }
+        if (method.equals("getConnectionFactory")) {
+            bindSessionToLocalTransaction();
+        }
         JmsTemplate copy = copyTemplate();
         copy.setConnectionFactory(storing);
         copy.setDestinationResolver(BY_NAME);
@@ -60,6 +65,18 @@ final class JmsCapture implements MethodInterceptor {
         return method.startsWith("get")
                 ? AopUtils.invokeJoinpointUsingReflection(copy, call.getMethod(), call.getArguments())
                 : invokeInSession(copy, call);
+    }
+
+    /** Does for the copies that a {@code JmsClient} makes what {@link #invokeInSession} does for one call. */
+    private void bindSessionToLocalTransaction() throws JMSException {
+        if (TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionSynchronizationManager.hasResource(storing)) {
+            Connection connection = storing.createConnection();
+            JmsResourceHolder holder = new JmsResourceHolder(connection, connection.createSession());
+            TransactionSynchronizationManager.registerSynchronization(
+                    new ResourceHolderSynchronization<>(holder, storing) {});
+            TransactionSynchronizationManager.bindResource(storing, holder);
+        }
     }
 
     /** With a session bound already, Spring registers no synchronization, which the starter would warn about. */
