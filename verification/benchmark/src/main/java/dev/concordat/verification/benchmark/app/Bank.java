@@ -127,7 +127,7 @@ public class Bank {
     }
 
     @Bean
-    RestCaller restCaller(HttpComponentsClientHttpRequestFactoryBuilder connections, Environment environment) {
+    RestCaller restCaller(ClientHttpRequestFactoryBuilder<?> connections, Environment environment) {
         String coordinators = environment.getProperty("concordat.coordinator.urls", "");
         return new RestCaller(connections.build(), coordinators.split(",", 2)[0]);
     }
