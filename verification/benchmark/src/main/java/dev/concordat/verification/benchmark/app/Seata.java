@@ -22,6 +22,9 @@ final class Seata implements Product, HandlerInterceptor {
 
     private static final String GROUP = "default_tx_group";
 
+    /** Seata's usual header has an underscore in its name, for which nginx drops it. */
+    private static final String XID_HEADER = "Seata-Xid";
+
     private final UnaryOperator<DataSource> proxy;
 
     /** The {@code proxy} around the pools selects the mode. */
@@ -55,12 +58,15 @@ final class Seata implements Product, HandlerInterceptor {
 
     @Override
     public Map<String, String> headers() {
-        return Map.of(RootContext.KEY_XID, Objects.requireNonNull(RootContext.getXID()));
+        return Map.of(XID_HEADER, Objects.requireNonNull(RootContext.getXID()));
     }
 
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-        RootContext.bind(request.getHeader(RootContext.KEY_XID));
+        if (request.getRequestURI().startsWith("/accounts/")) {
+            // Without it, the write would commit on its own, and the rate would look better than it is.
+            RootContext.bind(Objects.requireNonNull(request.getHeader(XID_HEADER), XID_HEADER));
+        }
         return true;
     }
 
