@@ -2,10 +2,9 @@ package dev.concordat.coordinator.process;
 
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -24,8 +23,7 @@ final class UpgradeLoad {
             + "\"vote\":\"prepared\",\"callback\":\"" + ClosedPort.URL + "/none\"}]}";
 
     private final List<String> urls;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(Duration.ofSeconds(10));
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final Thread thread = Thread.ofPlatform().name("load").unstarted(this::run);
@@ -41,7 +39,7 @@ final class UpgradeLoad {
     void stop() throws InterruptedException {
         thread.interrupt();
         thread.join();
-        http.close();
+        http.client().close();
     }
 
     /** Returns the transactions whose commit returned 200. */
@@ -70,13 +68,8 @@ final class UpgradeLoad {
         long end = System.nanoTime() + BUDGET.toNanos();
         for (int i = first; System.nanoTime() < end; i++) {
             try {
-                HttpRequest request = HttpRequest.newBuilder(
-                                URI.create(urls.get(i % urls.size()) + "/v1/transactions/" + id + "/commit"))
-                        .timeout(Duration.ofSeconds(10))
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString(BODY))
-                        .build();
-                HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+                HttpResponse<String> response = http.sendJson(
+                        "POST", URI.create(urls.get(i % urls.size()) + "/v1/transactions/" + id + "/commit"), BODY);
                 if (response.statusCode() == 200) {
                     acknowledged.add(id);
                     return;

@@ -80,9 +80,7 @@ public final class Applications {
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
-                SharedServers.coordinator("command", List.of(), coordinator)
-                        .jar()
-                        .toString()));
+                SharedServers.launcher().jar().toString()));
         line.addAll(List.of(arguments));
         line.add("--coordinator=" + coordinator);
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);

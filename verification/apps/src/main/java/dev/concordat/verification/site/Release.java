@@ -3,6 +3,10 @@ package dev.concordat.verification.site;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.concordat.verification.support.ColdStart;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +52,14 @@ public record Release(Path directory) {
 
     public Path coordinator() {
         return kept(COORDINATOR);
+    }
+
+    /** Starts a node with this release's jar, without waiting. Its output goes to {@code target/site-logs}. */
+    public JavaProcess start(CoordinatorNode node, ProcessReaper reaper) {
+        return CoordinatorLauncher.small(coordinator())
+                .withOptions(ColdStart.JVM_OPTIONS)
+                .withOptions(Host.jvmOptions())
+                .start(node, LOG.resolveSibling(node.name() + ".log"), reaper);
     }
 
     /** The starter and the modules that it depends on. */

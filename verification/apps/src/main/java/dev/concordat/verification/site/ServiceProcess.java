@@ -3,14 +3,12 @@ package dev.concordat.verification.site;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.support.ColdStart;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +21,7 @@ public final class ServiceProcess {
     /** The limit for a startup or a graceful shutdown on a busy machine. */
     public static final Duration LIMIT = Duration.ofMinutes(4);
 
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Http HTTP = new Http(Duration.ofSeconds(5));
 
     private ServiceProcess() {}
 
@@ -52,11 +49,10 @@ public final class ServiceProcess {
 
     /** Whether the readiness probe succeeds now. */
     public static boolean isReady(JavaProcess process) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(process.url() + "/actuator/health/readiness"))
-                .timeout(Duration.ofSeconds(5))
-                .build();
         try {
-            return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+            return HTTP.get(URI.create(process.url() + "/actuator/health/readiness"))
+                            .statusCode()
+                    == 200;
         } catch (IOException e) {
             return false;
         }

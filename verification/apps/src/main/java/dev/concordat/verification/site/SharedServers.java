@@ -3,6 +3,7 @@ package dev.concordat.verification.site;
 import dev.concordat.verification.support.CoordinatorLauncher;
 import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
@@ -12,8 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class SharedServers {
 
     private final LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final Http http = new Http(ServiceProcess.LIMIT);
     private final JsonMapper json = new JsonMapper();
     private final JavaProcess coordinator;
 
@@ -63,11 +62,6 @@ public final class SharedServers {
         // The regular build starts one coordinator, which takes less time than a training run.
         UnpackedJar jar = Boolean.getBoolean("training.skip") ? UnpackedJar.unpacked(built) : UnpackedJar.of(built);
         return CoordinatorLauncher.small(jar).withOptions(Host.jvmOptions());
-    }
-
-    /** Returns the command for such a coordinator with the given arguments. */
-    public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
-        return launcher().command(name, arguments, url);
     }
 
     /** Returns a coordinator that is a cluster of one, not yet started. */
@@ -111,8 +105,7 @@ public final class SharedServers {
     public Optional<String> status(String transaction) {
         try {
             URI address = coordinator.url().resolve("/v1/transactions/" + transaction);
-            HttpResponse<String> response =
-                    http.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.get(address);
             return response.statusCode() == 404
                     ? Optional.empty()
                     : Optional.of(json.readTree(response.body()).path("status").asString("none: " + response.body()));

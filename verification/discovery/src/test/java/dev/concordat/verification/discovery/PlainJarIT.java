@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -11,7 +13,6 @@ import dev.concordat.verification.support.PostgresServer;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
-import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PlainJarIT {
 
     private final TestCa ca = TestCa.named("plain");
-    private final URI url = URI.create("https://127.0.0.1:" + Ports.free());
 
     @TempDir
     private Path directory;
@@ -60,9 +60,9 @@ class PlainJarIT {
                         .build();
                 ProcessReaper reaper = ProcessReaper.start(Files.createDirectory(directory.resolve("node")))) {
             registry.start();
-            JavaProcess node =
-                    new JavaProcess(command(zooKeeper.getConnectString()), Workspace.log("plain-jar"), reaper);
-            node.start();
+            JavaProcess node = CoordinatorLauncher.small(CoordinatorLauncher.builtJar())
+                    .start(node(zooKeeper.getConnectString()), Workspace.log("plain-jar"), reaper);
+            URI url = node.url();
             TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
             ConditionFactory wait =
                     await().atMost(Workspace.LIMIT).ignoreExceptions().failFast(() -> !node.isAlive());
@@ -86,27 +86,22 @@ class PlainJarIT {
         }
     }
 
-    private JavaProcess.Command command(String zooKeeper) throws IOException {
+    private CoordinatorNode node(String zooKeeper) throws IOException {
         Database history = PostgresServer.shared().createDatabase();
         ca.issue("n1", "n1").write(directory, "n1");
-        List<String> arguments = List.of(
-                "--server.port=" + url.getPort(),
-                "--server.ssl.bundle=node",
-                "--spring.ssl.bundle.pem.node.keystore.certificate=" + directory.resolve("n1.crt"),
-                "--spring.ssl.bundle.pem.node.keystore.private-key=" + directory.resolve("n1.key"),
-                "--spring.ssl.bundle.pem.node.truststore.certificate="
-                        + Files.writeString(directory.resolve("ca.crt"), ca.pem()),
-                "--concordat.node-id=n1",
-                "--concordat.data-dir=" + directory.resolve("node/data"),
-                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.raft.ssl-bundle=node",
-                "--concordat.history.url=" + history.url(),
-                "--concordat.history.username=" + history.user(),
-                "--concordat.history.password=" + history.password(),
-                "--concordat.discovery.type=zookeeper",
-                "--concordat.discovery.endpoints=" + zooKeeper);
-        Path jar =
-                Path.of(System.getProperty("test.repository", "../.."), "coordinator/target/concordat-coordinator.jar");
-        return new JavaProcess.Command("plain-jar", List.of(), jar, UnpackedJar.SMALL_JVM_OPTIONS, arguments, url);
+        return CoordinatorNode.single("plain-jar", directory.resolve("node/data"))
+                .withHttps("node")
+                .with(
+                        "--spring.ssl.bundle.pem.node.keystore.certificate=" + directory.resolve("n1.crt"),
+                        "--spring.ssl.bundle.pem.node.keystore.private-key=" + directory.resolve("n1.key"),
+                        "--spring.ssl.bundle.pem.node.truststore.certificate="
+                                + Files.writeString(directory.resolve("ca.crt"), ca.pem()),
+                        "--concordat.node-id=n1",
+                        "--concordat.raft.ssl-bundle=node",
+                        "--concordat.history.url=" + history.url(),
+                        "--concordat.history.username=" + history.user(),
+                        "--concordat.history.password=" + history.password(),
+                        "--concordat.discovery.type=zookeeper",
+                        "--concordat.discovery.endpoints=" + zooKeeper);
     }
 }

@@ -8,6 +8,7 @@ import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
@@ -62,18 +63,13 @@ class ReleasedVersionsIT {
     @ParameterizedTest
     @MethodSource("releases")
     void thisStarterWorksWithReleasedCoordinator(String version) throws Exception {
-        Path jar = Release.of(version).coordinator();
+        Release release = Release.of(version);
         Path data = Files.createTempDirectory("concordat-released-");
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        Map<String, String> settings = Map.of(
-                "server.port", String.valueOf(url.getPort()),
-                "concordat.raft.address", "127.0.0.1:" + Ports.free(),
-                "concordat.data-dir", data.resolve("log").toString());
+        CoordinatorNode node = CoordinatorNode.single("coordinator-" + version, data.resolve("log"));
         try (ProcessReaper leash = ProcessReaper.start(data)) {
-            ServiceProcess.awaitReady(
-                    ServiceProcess.start("coordinator-" + version, jar, List.of(), settings, url, leash));
+            release.start(node, leash).awaitReady();
 
-            assertBothStartersWork(version, url, "released");
+            assertBothStartersWork(version, node.url(), "released");
         }
     }
 
@@ -266,6 +262,8 @@ class ReleasedVersionsIT {
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", String.valueOf(port));
         settings.putIfAbsent("concordat.coordinator.urls", coordinator.toString());
+        // Old and new versions must work together without a new setting.
+        settings.put("concordat.defaults", "");
         settings.put("concordat.recovery.grace", "5m");
         settings.put("logging.level.dev.concordat.participant.internal.coordinator.cluster", "info");
         return services.start(counter, URI.create("http://127.0.0.1:" + port), settings);

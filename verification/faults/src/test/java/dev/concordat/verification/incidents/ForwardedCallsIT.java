@@ -83,19 +83,17 @@ class ForwardedCallsIT {
         withoutBundle = services.start(rows, settings);
         settings.put("concordat.participant.forwarding.ssl-bundle", "own");
         withBundle = services.start(rows, settings);
-        await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(
-                        services.send(HttpRequest.newBuilder(
-                                        SharedServers.shared().coordinator().resolve("/v1/participants")))
-                                .join())
+        await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(services.send(
+                                "GET", SharedServers.shared().coordinator().resolve("/v1/participants"))
+                        .join())
                 .contains(url(withBundle), url(withoutBundle)));
     }
 
     @AfterEach
     void abort() {
-        services.send(HttpRequest.newBuilder(SharedServers.shared()
-                                .coordinator()
-                                .resolve("/v1/transactions/" + transaction + "/abort"))
-                        .POST(HttpRequest.BodyPublishers.noBody()))
+        services.send(
+                        "POST",
+                        SharedServers.shared().coordinator().resolve("/v1/transactions/" + transaction + "/abort"))
                 .join();
     }
 

@@ -9,12 +9,12 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.Nginx;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
@@ -74,18 +74,10 @@ final class IncidentSite implements AutoCloseable {
     }
 
     private JavaProcess startCoordinator(@Nullable Release release) {
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        Path jar = release == null
-                ? Path.of("../../coordinator/target/concordat-coordinator.jar").toAbsolutePath()
-                : release.coordinator();
-        Map<String, String> node = Map.of(
-                "server.port",
-                String.valueOf(url.getPort()),
-                "concordat.raft.address",
-                "127.0.0.1:" + Ports.free(),
-                "concordat.data-dir",
-                data.resolve("log").toString());
-        return ServiceProcess.start("coordinator-" + url.getPort(), jar, List.of(), node, url, reaper);
+        CoordinatorNode node = CoordinatorNode.single("coordinator-" + data.getFileName(), data.resolve("log"));
+        return release == null
+                ? SharedServers.launcher().start(node, Path.of("target/site-logs", node.name() + ".log"), reaper)
+                : release.start(node, reaper);
     }
 
     void replaceStocks(Map<String, String> extra) {

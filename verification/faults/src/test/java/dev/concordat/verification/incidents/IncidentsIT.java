@@ -18,7 +18,6 @@ import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -96,9 +95,10 @@ class IncidentsIT {
                     .orElseThrow();
             assertThat(open.path("initiator").asString()).isEqualTo("incident-orders");
             assertThat(open.path("holders").toString()).contains("incident-orders/", "incident-stock/");
-            services.send(HttpRequest.newBuilder(coordinator.resolve("/v1/transactions/"
+            services.send(
+                            "POST",
+                            coordinator.resolve("/v1/transactions/"
                                     + open.path("transaction").asString() + "/abort"))
-                            .POST(HttpRequest.BodyPublishers.noBody()))
                     .join();
             assertThat(findOpen("Checkout.pay")).isEmpty();
             await().atMost(LIMIT).until(() -> !isLocked(stockRows, 2));
@@ -164,8 +164,7 @@ class IncidentsIT {
     }
 
     private Optional<JsonNode> findOpen(String name) {
-        String list = services.send(HttpRequest.newBuilder(coordinator.resolve("/v1/undecided")))
-                .join();
+        String list = services.send("GET", coordinator.resolve("/v1/undecided")).join();
         return JsonMapper.shared()
                 .readTree(list)
                 .path("items")

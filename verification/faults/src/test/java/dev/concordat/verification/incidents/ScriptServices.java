@@ -7,13 +7,12 @@ import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +37,7 @@ final class ScriptServices implements AutoCloseable {
     private static final Pattern UNUSED = Pattern.compile(
             "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|artemis|grpc|eclipse|hibernate|jpa|jakarta.persistence|-orm");
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(ServiceProcess.LIMIT);
     private final Path directory = Files.createTempDirectory("concordat-scripts-");
     private final ProcessReaper reaper = ProcessReaper.start(directory);
     private final Path jar;
@@ -117,20 +115,24 @@ final class ScriptServices implements AutoCloseable {
 
     /** Returns the body of the response, or the failure. */
     CompletableFuture<String> post(URI service, String path, String body) {
-        return send(HttpRequest.newBuilder(service.resolve(path))
-                .header("Content-Type", "text/plain")
-                .POST(HttpRequest.BodyPublishers.ofString(body)));
+        return bodyOrFailure(http.sendAsync("POST", service.resolve(path), "text/plain", body));
     }
 
-    CompletableFuture<String> send(HttpRequest.Builder request) {
-        return http.sendAsync(request.timeout(ServiceProcess.LIMIT).build(), HttpResponse.BodyHandlers.ofString())
-                .thenApply(HttpResponse::body)
-                .exceptionally(Throwable::toString);
+    CompletableFuture<String> send(String method, URI url) {
+        return bodyOrFailure(http.sendAsync(method, url));
+    }
+
+    CompletableFuture<String> postWithHeader(URI url, String header, String value) {
+        return bodyOrFailure(http.withHeaders(Map.of(header, value)).sendAsync("POST", url));
+    }
+
+    private static CompletableFuture<String> bodyOrFailure(CompletableFuture<HttpResponse<String>> response) {
+        return response.thenApply(HttpResponse::body).exceptionally(Throwable::toString);
     }
 
     @Override
     public void close() {
         reaper.close();
-        http.shutdownNow();
+        http.client().shutdownNow();
     }
 }

@@ -15,7 +15,6 @@ import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,9 +120,7 @@ class SignedCallsIT {
     }
 
     private String write(JavaProcess service, int row, String header, String value) {
-        return services.send(HttpRequest.newBuilder(service.url().resolve("/rows/" + row))
-                        .header(header, value)
-                        .POST(HttpRequest.BodyPublishers.noBody()))
+        return services.postWithHeader(service.url().resolve("/rows/" + row), header, value)
                 .join();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
+import dev.concordat.verification.support.CoordinatorLauncher;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
@@ -35,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ProbeClustersIT {
 
     private static final int RUNS = Integer.getInteger("probe.clusters.runs", 20);
+    private static final int EXIT_VIOLATIONS = 3;
     private static final String CLUSTERS = "concordat.coordinator.clusters.";
 
     private final Map<String, URI> clusters =
@@ -67,9 +69,15 @@ class ProbeClustersIT {
                 });
                 assertThat(deciding).doesNotContain("b");
 
-                command(bed, data, "drained", "--quiet=0s", "--coordinator=" + b.url());
-                assertThat(command(bed, data, "audit", "--settle=1s", "--coordinator=" + b.url() + "," + c.url()))
-                        .contains("cluster b, ", "cluster c, ");
+                command(bed, data, 0, "drained", "--quiet=0s", "--coordinator=" + b.url());
+                String audit = command(
+                        bed, data, EXIT_VIOLATIONS, "audit", "--settle=1s", "--coordinator=" + b.url() + "," + c.url());
+                assertThat(audit).contains("cluster b, ", "cluster c, ");
+                // The shared server runs without fsync, which must be the only reason for the exit code.
+                assertThat(audit.lines().filter(line -> line.matches("(VIOLATION|WARNING) .*")))
+                        .as(audit)
+                        .isNotEmpty()
+                        .allMatch(line -> line.startsWith("VIOLATION  fsync-off"));
             }
         }
     }
@@ -120,10 +128,10 @@ class ProbeClustersIT {
         }
     }
 
-    /** Runs a command of the coordinator's jar on all databases, requires that it finds nothing broken, and returns its output. */
-    private static String command(ProbeTestBed bed, Path directory, String... words)
+    /** Runs a command of the coordinator's jar on all databases, checks its exit code, and returns its output. */
+    private static String command(ProbeTestBed bed, Path directory, int exitCode, String... words)
             throws IOException, InterruptedException {
-        JavaProcess.Command jar = SharedServers.coordinator("command", List.of(), URI.create("http://127.0.0.1"));
+        CoordinatorLauncher jar = SharedServers.launcher();
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -144,11 +152,9 @@ class ProbeClustersIT {
             process.destroyForcibly();
         }
         String text = Files.readString(output);
-        // The audit reports that the shared server runs without fsync; no finding may concern a transaction.
+        // No finding may concern a transaction.
         assertThat(text).doesNotContain("could not").doesNotContainPattern("[0-9A-Z]{26}");
-        assertThat(words[0].equals("audit") || process.exitValue() == 0)
-                .as(text)
-                .isTrue();
+        assertThat(process.exitValue()).as(text).isEqualTo(exitCode);
         return text;
     }
 }

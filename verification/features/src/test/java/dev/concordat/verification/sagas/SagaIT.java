@@ -28,6 +28,7 @@ import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -688,21 +689,9 @@ class SagaIT {
                                 .matches(".*/(participant-starter|protocol|db-migrations|dev/concordat)/.*")))
                 .toList();
         URI service = URI.create("http://127.0.0.1:" + Ports.free());
-        URI node = URI.create("http://127.0.0.1:" + Ports.free());
+        CoordinatorNode node = CoordinatorNode.single("saga-released-coordinator", directory.resolve("log"));
         try (ProcessReaper reaper = ProcessReaper.start(directory)) {
-            JavaProcess released = ServiceProcess.start(
-                    "saga-released-coordinator",
-                    release.coordinator(),
-                    List.of(),
-                    Map.of(
-                            "server.port",
-                            "" + node.getPort(),
-                            "concordat.raft.address",
-                            "127.0.0.1:" + Ports.free(),
-                            "concordat.data-dir",
-                            directory.resolve("log").toString()),
-                    node,
-                    reaper);
+            JavaProcess released = release.start(node, reaper);
             ServiceProcess.awaitReady(ServiceProcess.start(
                     "saga-released",
                     ServiceJar.of(TripService.class, classPath, directory),
@@ -719,7 +708,7 @@ class SagaIT {
 
             released.awaitReady();
             Map<String, String> settings = TripService.settings("saga-early", DATABASE, Ports.free());
-            settings.put("concordat.coordinator.urls", node.toString());
+            settings.put("concordat.coordinator.urls", node.url().toString());
             try (ConfigurableApplicationContext early = Applications.start(settings, TripService.class, Agency.class)) {
                 assertThatThrownBy(() -> early.getBean(Agency.class).begin(trip, "c"))
                         .hasMessageContaining("upgraded coordinators");

@@ -21,6 +21,7 @@ import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -379,16 +380,12 @@ class SuspendedSagaIT {
     @Tag("exhaustive")
     void sagaSuspendedAtThePreviousCoordinatorResumesThereAndAfterTheUpgrade(@TempDir Path directory)
             throws IOException, InterruptedException {
-        URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        Map<String, String> node = Map.of(
-                "server.port", "" + url.getPort(),
-                "concordat.raft.address", "127.0.0.1:" + Ports.free(),
-                "concordat.data-dir", directory.resolve("log").toString());
+        CoordinatorNode node = CoordinatorNode.single("turn-coordinator", directory.resolve("log"));
+        URI url = node.url();
         Map<String, String> settings = settings("turn-early");
         settings.put("concordat.coordinator.urls", url.toString());
         try (ProcessReaper reaper = ProcessReaper.start(directory)) {
-            JavaProcess released = ServiceProcess.start(
-                    "turn-released-coordinator", Release.of("0.4").coordinator(), List.of(), node, url, reaper);
+            JavaProcess released = Release.of("0.4").start(node, reaper);
             released.awaitReady();
             try (ConfigurableApplicationContext context = start(settings)) {
                 Agency early = context.getBean(Agency.class);
@@ -402,16 +399,12 @@ class SuspendedSagaIT {
                 });
 
                 released.kill();
-                List<String> arguments =
-                        node.entrySet().stream().map(entry -> "--" + entry).toList();
-                JavaProcess upgraded = new JavaProcess(
-                        SharedServers.coordinator("turn-upgraded", arguments, url),
-                        Path.of("target/site-logs/turn-upgraded.log"),
-                        reaper);
-                upgraded.start();
-                upgraded.awaitReady();
+                SharedServers.launcher()
+                        .start(node, Path.of("target/site-logs/turn-upgraded.log"), reaper)
+                        .awaitReady();
                 await().atMost(LIMIT)
-                        .until(() -> get(url + "/actuator/info").toString().contains("\"active\":9"));
+                        .until(() -> get(url + "/actuator/info").path("featureLevel"), level -> level.required("active")
+                                .equals(level.required("supported")));
                 early.resume(trip, id, "c, suspend");
                 early.resume(trip, id, "d");
 

@@ -8,8 +8,8 @@ import dev.concordat.verification.bookshop.BranchStoreClient;
 import dev.concordat.verification.bookshop.Checkout;
 import dev.concordat.verification.bookshop.Sales;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
@@ -48,7 +48,6 @@ class MutualTlsIT {
     private static final TestCa IMPOSTOR = TestCa.named("everybody");
 
     private final SharedServers sharedServers = SharedServers.shared();
-    private final String coordinator = "https://127.0.0.1:" + Ports.free();
 
     @TempDir
     static Path certificates;
@@ -60,8 +59,7 @@ class MutualTlsIT {
     @BeforeAll
     void start() throws IOException {
         Files.writeString(certificates.resolve("everybody.crt"), AUTHORITY.pem());
-        node = node();
-        node.start();
+        node = startNode();
         await().atMost(LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> status("ops", "/actuator/health/readiness") == 200);
@@ -77,25 +75,24 @@ class MutualTlsIT {
         node.kill();
     }
 
-    private JavaProcess node() throws IOException {
+    private JavaProcess startNode() throws IOException {
         Path data = Files.createTempDirectory("concordat-certified-");
         List<String> arguments = Stream.concat(
                         Stream.of(
-                                "server.port=" + URI.create(coordinator).getPort(),
-                                "server.ssl.bundle=own",
                                 "server.ssl.client-auth=need",
                                 "concordat.participants.ssl-bundle=own",
                                 "concordat.participants.allowed-urls=https://127.0.0.1",
-                                "concordat.security.certificates.operators=ops",
-                                "concordat.raft.address=127.0.0.1:" + Ports.free(),
-                                "concordat.data-dir=" + data.resolve("log")),
+                                "concordat.security.certificates.operators=ops"),
                         bundle("n1"))
                 .map(setting -> "--" + setting)
                 .toList();
-        return new JavaProcess(
-                SharedServers.coordinator("certified", arguments, URI.create(coordinator)),
-                Path.of("target/site-logs/certified.log"),
-                ProcessReaper.start(data));
+        return SharedServers.launcher()
+                .start(
+                        CoordinatorNode.single("certified", data.resolve("log"))
+                                .withHttps("own")
+                                .with(arguments),
+                        Path.of("target/site-logs/certified.log"),
+                        ProcessReaper.start(data));
     }
 
     /**
@@ -108,7 +105,7 @@ class MutualTlsIT {
                                 "server.ssl.bundle=own",
                                 "server.ssl.client-auth=need",
                                 "spring.http.clients.ssl.bundle=own",
-                                "concordat.coordinator.urls=" + coordinator,
+                                "concordat.coordinator.urls=" + node.url(),
                                 "concordat.coordinator.ssl-bundle=own"),
                         bundle(name),
                         Stream.of(extra))
@@ -133,7 +130,7 @@ class MutualTlsIT {
     private HttpResponse<String> send(SSLContext context, String path) throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newBuilder().sslContext(context).build()) {
             return client.send(
-                    HttpRequest.newBuilder(URI.create(coordinator + path)).build(),
+                    HttpRequest.newBuilder(URI.create(node.url() + path)).build(),
                     HttpResponse.BodyHandlers.ofString());
         }
     }

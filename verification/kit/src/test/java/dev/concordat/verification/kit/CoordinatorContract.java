@@ -28,9 +28,8 @@ import dev.concordat.protocol.internal.TicketRequest;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.test.internal.coordinator.Transactions;
+import dev.concordat.verification.support.Http;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -46,8 +45,7 @@ import org.junit.jupiter.api.Test;
 /** The part of the wire contract that the starter relies on. Both coordinators must pass it. */
 abstract class CoordinatorContract {
 
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Http HTTP = new Http(Duration.ofSeconds(30)).withToken(RealCoordinator.TOKEN);
 
     private final String id = Transactions.newId().value();
     private final String path = "/v1/transactions/" + id;
@@ -549,18 +547,12 @@ abstract class CoordinatorContract {
     }
 
     private Reply send(String method, String target, @Nullable Object body, Map<String, String> headers) {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(url().resolve(target));
-        headers.forEach(builder::header);
-        HttpRequest request = builder.timeout(Duration.ofSeconds(30))
-                .header("Content-Type", "application/json")
-                .header("Authorization", "Bearer " + RealCoordinator.TOKEN)
-                .method(
+        HttpResponse<String> response = HTTP.withHeaders(headers)
+                .sendJsonAsync(
                         method,
-                        HttpRequest.BodyPublishers.ofString(
-                                body == null ? "" : Json.wire().write(body)))
-                .build();
-        HttpResponse<String> response =
-                HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+                        url().resolve(target),
+                        body == null ? "" : Json.wire().write(body))
+                .join();
         return new Reply(response.statusCode(), Json.wire().tree(response.body()));
     }
 }

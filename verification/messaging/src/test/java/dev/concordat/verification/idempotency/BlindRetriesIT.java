@@ -13,6 +13,7 @@ import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.CoordinatorLauncher;
 import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.Ports;
@@ -23,8 +24,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,8 +97,7 @@ class BlindRetriesIT {
     @AutoClose("stop")
     private final EmbeddedActiveMQ artemis = new EmbeddedActiveMQ();
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(LIMIT);
 
     private final ExecutorService clients = Executors.newFixedThreadPool(4);
 
@@ -120,7 +118,7 @@ class BlindRetriesIT {
     @AfterEach
     void stopClients() {
         clients.shutdownNow();
-        http.shutdownNow();
+        http.client().shutdownNow();
     }
 
     @Test
@@ -234,12 +232,7 @@ class BlindRetriesIT {
     }
 
     private boolean post(String path, AtomicReference<String> body) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(URI.create(sender.url() + path))
-                        .timeout(LIMIT)
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = http.send("POST", URI.create(sender.url() + path));
         body.set(response.body());
         return response.statusCode() == 200;
     }

@@ -66,6 +66,12 @@ public record CoordinatorNode(String name, URI url, String raftAddress, List<Str
         return with("--concordat.url=" + url);
     }
 
+    /** Returns this node with HTTPS, for which it uses the named SSL bundle. */
+    public CoordinatorNode withHttps(String bundle) {
+        return new CoordinatorNode(name, URI.create("https://" + url.getAuthority()), raftAddress, arguments)
+                .with("--server.ssl.bundle=" + bundle);
+    }
+
     public int raftPort() {
         return Integer.parseInt(raftAddress.substring(raftAddress.lastIndexOf(':') + 1));
     }

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * An HTTP/1.1 client for text bodies. It returns the response whatever its status, follows no redirects, and propagates
@@ -68,18 +69,43 @@ public final class Http {
 
     public HttpResponse<String> send(String method, URI url, String contentType, String body)
             throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(url)
-                .header("Content-Type", contentType)
-                .method(method, HttpRequest.BodyPublishers.ofString(body)));
+        return send(withBody(method, url, contentType, body));
     }
 
-    /** Returns the underlying client, for asynchronous or streaming requests. It has neither timeout nor headers. */
+    /** Sends a request without a body or a content type, and does not wait. */
+    public CompletableFuture<HttpResponse<String>> sendAsync(String method, URI url) {
+        return sendAsync(HttpRequest.newBuilder(url).method(method, HttpRequest.BodyPublishers.noBody()));
+    }
+
+    public CompletableFuture<HttpResponse<String>> sendAsync(String method, URI url, String contentType, String body) {
+        return sendAsync(withBody(method, url, contentType, body));
+    }
+
+    public CompletableFuture<HttpResponse<String>> sendJsonAsync(String method, URI url, String json) {
+        return sendAsync(method, url, "application/json", json);
+    }
+
+    /** Returns the underlying client, for streaming requests and for closing. It has neither timeout nor headers. */
     public HttpClient client() {
         return client;
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return client.send(complete(request), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest.Builder request) {
+        return client.sendAsync(complete(request), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest complete(HttpRequest.Builder request) {
         headers.forEach(request::header);
-        return client.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
+        return request.timeout(timeout).build();
+    }
+
+    private static HttpRequest.Builder withBody(String method, URI url, String contentType, String body) {
+        return HttpRequest.newBuilder(url)
+                .header("Content-Type", contentType)
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
     }
 }

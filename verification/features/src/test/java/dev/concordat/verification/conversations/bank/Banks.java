@@ -4,13 +4,12 @@ import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +31,7 @@ final class Banks implements AutoCloseable {
 
     private static final String JPA = "|hibernate|jpa|jakarta.persistence|-orm";
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(ServiceProcess.LIMIT);
     private final ProcessReaper leash;
     private final Path jar;
     private final boolean jpa;
@@ -90,17 +88,16 @@ final class Banks implements AutoCloseable {
 
     /** Sends a request, and returns the body of its response. */
     CompletableFuture<String> post(JavaProcess bank, String path, Object body) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(bank.url() + path))
-                .timeout(ServiceProcess.LIMIT)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(body)))
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).thenApply(HttpResponse::body);
+        return http.sendJsonAsync(
+                        "POST",
+                        URI.create(bank.url() + path),
+                        JsonMapper.shared().writeValueAsString(body))
+                .thenApply(HttpResponse::body);
     }
 
     @Override
     public void close() {
         leash.close();
-        http.shutdownNow();
+        http.client().shutdownNow();
     }
 }
