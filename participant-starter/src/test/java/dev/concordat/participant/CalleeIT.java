@@ -12,13 +12,7 @@ import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.PostgresServer;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -64,13 +58,8 @@ class CalleeIT {
             + " and database = (select oid from pg_database where datname = current_database())";
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final HttpClient http = HttpClient.newHttpClient();
-    private final RunningNotes bank = RunningNotes.start(
-            Application.class,
-            PostgresServer.shared().createDatabase(),
-            "bank",
-            coordinator,
-            "concordat.single-transaction=true");
+    private final RunningNotes bank =
+            RunningNotes.start(Application.class, PostgresServer.shared().createDatabase(), "bank", coordinator);
     private int transactions;
     private TransactionId transaction = nextId();
 
@@ -361,26 +350,13 @@ class CalleeIT {
         return !bank.query(LOCKS).isEmpty();
     }
 
-    private HttpResponse<String> call(String operation) throws IOException, InterruptedException {
+    private HttpResponse<String> call(String operation) {
         String header = "\"%s\";timeout=20000;branch=\"1\";prepare=on-request;rules=%s"
                 .formatted(transaction, CallParameters.SINGLE_TRANSACTION);
-        return http.send(
-                HttpRequest.newBuilder(URI.create(bank.url("/cards/" + operation)))
-                        .header("Concordat-Transaction", header)
-                        .POST(BodyPublishers.noBody())
-                        .build(),
-                BodyHandlers.ofString());
+        return bank.client().call("/cards/" + operation, header);
     }
 
-    private String order(String order) throws IOException, InterruptedException {
-        String body = "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"%s\",\"branch\":\"1\"}]}"
-                .formatted(transaction);
-        return http.send(
-                        HttpRequest.newBuilder(URI.create(bank.url("/concordat/" + order)))
-                                .header("Content-Type", "application/json")
-                                .POST(BodyPublishers.ofString(body))
-                                .build(),
-                        BodyHandlers.ofString())
-                .body();
+    private String order(String order) {
+        return bank.client().order(order, transaction.value(), "1");
     }
 }

@@ -12,7 +12,9 @@ import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +30,8 @@ import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfigur
 import org.springframework.boot.jdbc.autoconfigure.DataSourceProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -51,7 +55,6 @@ class ConnectionFailuresIT {
             PostgresServer.shared().createDatabase(),
             "notes",
             coordinator,
-            "concordat.single-transaction=true",
             "concordat.propagation.hosts=127.0.0.1",
             "concordat.participant.requires-new=independent",
             "spring.data.jpa.repositories.enabled=false",
@@ -196,6 +199,8 @@ class ConnectionFailuresIT {
     @ParameterizedTest
     @MethodSource("cases")
     void retryReplacesTheFailedAttempt(Prepare prepare, Fault fault) {
+        RetryTemplate retries = new RetryTemplate(
+                RetryPolicy.builder().maxRetries(1).delay(Duration.ZERO).build());
         TransactionTemplate template = service.bean(TransactionTemplate.class);
         int before = service.prepared().size();
 
@@ -203,8 +208,12 @@ class ConnectionFailuresIT {
                 () -> methods.writable(this::write), () -> template.executeWithoutResult(status -> write()))) {
             global(prepare, () -> {
                 faults.next.set(fault);
-                assertThatRuntimeException().isThrownBy(work::run);
-                work.run();
+                AtomicInteger attempts = new AtomicInteger();
+                retries.invoke(() -> {
+                    attempts.incrementAndGet();
+                    work.run();
+                });
+                assertThat(attempts).hasValue(2);
             });
         }
 

@@ -73,7 +73,6 @@ class ConversationEdgeCasesIT {
     private static final Pattern BRANCH = Pattern.compile("\"branch\":\"([^\"]*)\"");
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final HttpClient http = HttpClient.newHttpClient();
     private RunningNotes bank;
     private int transactions;
     private String transaction = "";
@@ -573,6 +572,7 @@ class ConversationEdgeCasesIT {
         try (RunningNotes other = RunningNotes.start(
                 Application.class, bank.database(), "bank", coordinator, "server.http2.enabled=true")) {
             call("/write/a", "1", Duration.ofSeconds(20));
+            HttpClient http = HttpClient.newHttpClient();
             http.send(HttpRequest.newBuilder(URI.create(other.url("/idle"))).build(), BodyHandlers.ofString());
 
             HttpResponse<String> forwarded = http.send(
@@ -619,7 +619,7 @@ class ConversationEdgeCasesIT {
     void waitingCallStartsANewTransactionWhenTheFirstCallFails() throws Exception {
         pause = () -> Awaitility.await().until(ConversationEdgeCasesIT::isCallWaiting);
         CompletableFuture<HttpResponse<String>> first =
-                http.sendAsync(request("/slowly-then-fail/a", "1", Duration.ofSeconds(20)), BodyHandlers.ofString());
+                bank.client().callAsync("/slowly-then-fail/a", header("1", Duration.ofSeconds(20)));
         await().until(() -> sessions().size() == 1);
 
         HttpResponse<String> second = call("/write/b", "2", Duration.ofSeconds(20));
@@ -649,30 +649,15 @@ class ConversationEdgeCasesIT {
                 + " and application_name like 'held %' and state like 'idle in transaction%'");
     }
 
-    private HttpResponse<String> call(String path, String branch, Duration left)
-            throws IOException, InterruptedException {
-        return http.send(request(path, branch, left), BodyHandlers.ofString());
+    private HttpResponse<String> call(String path, String branch, Duration left) {
+        return bank.client().call(path, header(branch, left));
     }
 
-    private HttpRequest request(String path, String branch, Duration left) {
-        return HttpRequest.newBuilder(URI.create(bank.url(path)))
-                .header(
-                        "Concordat-Transaction",
-                        "\"" + transaction + "\";timeout=" + left.toMillis() + ";branch=\"" + branch
-                                + "\";prepare=on-request")
-                .POST(BodyPublishers.noBody())
-                .build();
+    private String header(String branch, Duration left) {
+        return "\"%s\";timeout=%d;branch=\"%s\";prepare=on-request".formatted(transaction, left.toMillis(), branch);
     }
 
-    private String order(String order, String branch) throws IOException, InterruptedException {
-        return http.send(
-                        HttpRequest.newBuilder(URI.create(bank.url("/concordat/" + order)))
-                                .header("Content-Type", "application/json")
-                                .POST(BodyPublishers.ofString(
-                                        "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction
-                                                + "\",\"branch\":\"" + branch + "\"}]}"))
-                                .build(),
-                        BodyHandlers.ofString())
-                .body();
+    private String order(String order, String branch) {
+        return bank.client().order(order, transaction, branch);
     }
 }

@@ -12,13 +12,7 @@ import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +42,6 @@ class ConversationIT {
     private static final Duration TIME = Duration.ofSeconds(20);
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final HttpClient http = HttpClient.newHttpClient();
     private RunningNotes bank;
     private int transactions;
     private String instance = "";
@@ -242,8 +235,7 @@ class ConversationIT {
     void concurrentCallsRunSequentially() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> calls = new ArrayList<>();
         for (int i = 1; i <= 8; i++) {
-            calls.add(http.sendAsync(
-                    request("/write/" + i, Integer.toString(i), Duration.ofSeconds(20)), BodyHandlers.ofString()));
+            calls.add(bank.client().callAsync("/write/" + i, header(Integer.toString(i), Duration.ofSeconds(20))));
         }
         List<String> items = calls.stream()
                 .map(CompletableFuture::join)
@@ -406,14 +398,11 @@ class ConversationIT {
     void refusesAVoteRequestMeantForAnotherInstance() throws Exception {
         call("/write/a", "1");
 
-        String response = http.send(
-                        HttpRequest.newBuilder(URI.create(bank.url("/concordat/prepare")))
-                                .header("Content-Type", "application/json")
-                                .POST(BodyPublishers.ofString(
-                                        "{\"coordinator\":\"concordat\",\"instance\":\"i-7\",\"branches\":[{\"transaction\":\""
-                                                + transaction + "\",\"branch\":\"1\"}]}"))
-                                .build(),
-                        BodyHandlers.ofString())
+        String response = bank.client()
+                .postJson(
+                        "/concordat/prepare",
+                        "{\"coordinator\":\"concordat\",\"instance\":\"i-7\",\"branches\":[{\"transaction\":\""
+                                + transaction + "\",\"branch\":\"1\"}]}")
                 .body();
 
         assertThat(response).contains("\"result\":\"refused\"");
@@ -429,8 +418,7 @@ class ConversationIT {
                 "concordat.participant.instance=i-9",
                 "concordat.participant.prepare=on-request",
                 "concordat.participant.drain=300ms");
-        HttpResponse<String> optedIn =
-                http.send(request(other.url("/write/a"), "1", TIME, false), BodyHandlers.ofString());
+        HttpResponse<String> optedIn = other.client().call("/write/a", earlyPrepareHeader("1", TIME));
         assertThat(branches(optedIn)).contains("instance=\"i-9.").doesNotContain("vote");
         assertThat(sessions()).hasSize(1);
 
@@ -545,10 +533,10 @@ class ConversationIT {
         @Test
         void callbacksReceiveOutcomesDeliveredToAnotherInstance() throws Exception {
             List<String> received = bank.bean(CommitListener.class).received();
-            http.send(request(bank.url("/write/aborted"), "1", TIME, false), BodyHandlers.ofString());
+            bank.client().call("/write/aborted", earlyPrepareHeader("1", TIME));
             orderAt(other, "abort", "1");
             newTransaction();
-            http.send(request(bank.url("/write/early"), "1", TIME, false), BodyHandlers.ofString());
+            bank.client().call("/write/early", earlyPrepareHeader("1", TIME));
             orderAt(other, "commit", "1");
             newTransaction();
             call("/write/held", "1");
@@ -597,15 +585,8 @@ class ConversationIT {
         void callIsForwardedAtMostOnce() throws Exception {
             call("/write/a", "1");
 
-            HttpResponse<String> refused = http.send(
-                    HttpRequest.newBuilder(URI.create(other.url("/write/b")))
-                            .header(
-                                    "Concordat-Transaction",
-                                    "\"" + transaction
-                                            + "\";timeout=20000;branch=\"2\";prepare=on-request;passed-on=\"i-5\"")
-                            .POST(BodyPublishers.noBody())
-                            .build(),
-                    BodyHandlers.ofString());
+            HttpResponse<String> refused =
+                    other.client().call("/write/b", header("2", Duration.ofSeconds(20)) + ";passed-on=\"i-5\"");
 
             assertThat(refused.statusCode()).isEqualTo(409);
             assertThat(refused.body()).contains("i-5 has already forwarded this call");
@@ -664,25 +645,21 @@ class ConversationIT {
             assertThat(sessions()).isEmpty();
         }
 
-        private HttpResponse<String> withHolders(RunningNotes target, String path, String branch, String holders)
-                throws Exception {
+        private HttpResponse<String> withHolders(RunningNotes target, String path, String branch, String holders) {
             return withHolders(target, path, branch, holders, "");
         }
 
         private HttpResponse<String> withHolders(
-                RunningNotes target, String path, String branch, String holders, String more) throws Exception {
-            HttpRequest plain = request(target.url(path), branch, TIME, true);
-            String header = plain.headers().firstValue("Concordat-Transaction").orElseThrow()
-                    + ";rules=single-transaction;held-by=\"" + holders + "\";serial" + more;
-            return http.send(
-                    HttpRequest.newBuilder(plain, (name, value) -> true)
-                            .setHeader("Concordat-Transaction", header)
-                            .build(),
-                    BodyHandlers.ofString());
+                RunningNotes target, String path, String branch, String holders, String more) {
+            return target.client()
+                    .call(
+                            path,
+                            header(branch, TIME) + ";rules=single-transaction;held-by=\"" + holders + "\";serial"
+                                    + more);
         }
 
-        private HttpResponse<String> at(RunningNotes instance, String path, String branch) throws Exception {
-            return http.send(request(instance.url(path), branch, TIME, true), BodyHandlers.ofString());
+        private HttpResponse<String> at(RunningNotes instance, String path, String branch) {
+            return instance.client().call(path, header(branch, TIME));
         }
 
         private StubCoordinator.Response participants(StubCoordinator.Request request, String name, String url) {
@@ -697,8 +674,7 @@ class ConversationIT {
 
     @Test
     void callPreparesOnReturnByDefault() throws Exception {
-        HttpResponse<String> early =
-                http.send(request(bank.url("/write/a"), "1", TIME, false), BodyHandlers.ofString());
+        HttpResponse<String> early = bank.client().call("/write/a", earlyPrepareHeader("1", TIME));
 
         assertThat(branches(early)).isEqualTo("\"1\";participant=\"bank\";vote=prepared");
     }
@@ -708,50 +684,35 @@ class ConversationIT {
                 + " and application_name like 'held %' and state like 'idle in transaction%'");
     }
 
-    private HttpResponse<String> call(String path, String branch) throws IOException, InterruptedException {
+    private HttpResponse<String> call(String path, String branch) {
         return call(path, branch, TIME);
     }
 
-    private HttpResponse<String> call(String path, String branch, Duration left)
-            throws IOException, InterruptedException {
-        return http.send(request(path, branch, left), BodyHandlers.ofString());
+    private HttpResponse<String> call(String path, String branch, Duration left) {
+        return bank.client().call(path, header(branch, left));
     }
 
-    private HttpRequest request(String path, String branch, Duration left) {
-        return request(bank.url(path), branch, left, true);
+    private String header(String branch, Duration left) {
+        return earlyPrepareHeader(branch, left) + ";prepare=on-request";
     }
 
-    private HttpRequest request(String url, String branch, Duration left, boolean onRequest) {
-        return HttpRequest.newBuilder(URI.create(url))
-                .header(
-                        "Concordat-Transaction",
-                        "\"" + transaction + "\";timeout=" + left.toMillis() + ";branch=\"" + branch + "\""
-                                + (onRequest ? ";prepare=on-request" : ""))
-                .POST(BodyPublishers.noBody())
-                .build();
+    private String earlyPrepareHeader(String branch, Duration left) {
+        return "\"%s\";timeout=%d;branch=\"%s\"".formatted(transaction, left.toMillis(), branch);
     }
 
     private static String branches(HttpResponse<String> response) {
         return response.headers().firstValue("Concordat-Branches").orElse("absent");
     }
 
-    private String order(String order) throws IOException, InterruptedException {
+    private String order(String order) {
         return order(order, "1");
     }
 
-    private String order(String order, String branch) throws IOException, InterruptedException {
+    private String order(String order, String branch) {
         return orderAt(bank, order, branch);
     }
 
-    private String orderAt(RunningNotes target, String order, String branch) throws IOException, InterruptedException {
-        return http.send(
-                        HttpRequest.newBuilder(URI.create(target.url("/concordat/" + order)))
-                                .header("Content-Type", "application/json")
-                                .POST(BodyPublishers.ofString(
-                                        "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction
-                                                + "\",\"branch\":\"" + branch + "\"}]}"))
-                                .build(),
-                        BodyHandlers.ofString())
-                .body();
+    private String orderAt(RunningNotes target, String order, String branch) {
+        return target.client().order(order, transaction, branch);
     }
 }

@@ -11,13 +11,7 @@ import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.PostgresServer;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -47,7 +41,6 @@ import org.springframework.web.client.RestClient;
 class ConversationRulesIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final HttpClient http = HttpClient.newHttpClient();
     private RunningNotes bank;
     private int transactions;
     private String transaction = "";
@@ -133,7 +126,12 @@ class ConversationRulesIT {
 
     @BeforeAll
     void start() {
-        bank = RunningNotes.start(Application.class, PostgresServer.shared().createDatabase(), "bank", coordinator);
+        bank = RunningNotes.start(
+                Application.class,
+                PostgresServer.shared().createDatabase(),
+                "bank",
+                coordinator,
+                "concordat.participant.requires-new=independent");
     }
 
     @AfterAll
@@ -252,7 +250,7 @@ class ConversationRulesIT {
     void gracefulShutdownAwaitsTheVoteAndAnotherInstanceFinishes() throws Exception {
         RunningNotes leaving = RunningNotes.start(
                 Application.class, bank.database(), "bank", coordinator, "concordat.participant.drain=20s");
-        http.send(request(leaving.url("/write/a"), "1"), BodyHandlers.ofString());
+        call(leaving, "/write/a", "1");
 
         CompletableFuture<Void> stop = CompletableFuture.runAsync(leaving::close);
         assertRejectsNewTransaction(leaving);
@@ -269,36 +267,23 @@ class ConversationRulesIT {
         String ours = transaction;
         await().atMost(Duration.ofSeconds(10)).until(() -> {
             newTransaction();
-            HttpResponse<String> response =
-                    http.send(request(leaving.url("/write/late"), "1"), BodyHandlers.ofString());
+            HttpResponse<String> response = call(leaving, "/write/late", "1");
             order(leaving, "abort");
             return response.statusCode() == 503 && response.body().contains("this instance is shutting down");
         });
         transaction = ours;
     }
 
-    private HttpResponse<String> call(String path, String branch) throws IOException, InterruptedException {
-        return http.send(request(bank.url(path), branch), BodyHandlers.ofString());
+    private HttpResponse<String> call(String path, String branch) {
+        return call(bank, path, branch);
     }
 
-    private HttpRequest request(String url, String branch) {
-        return HttpRequest.newBuilder(URI.create(url))
-                .header(
-                        "Concordat-Transaction",
-                        "\"" + transaction + "\";timeout=20000;branch=\"" + branch + "\";prepare=on-request")
-                .POST(BodyPublishers.noBody())
-                .build();
+    private HttpResponse<String> call(RunningNotes target, String path, String branch) {
+        return target.client()
+                .call(path, "\"%s\";timeout=20000;branch=\"%s\";prepare=on-request".formatted(transaction, branch));
     }
 
-    private String order(RunningNotes target, String order) throws IOException, InterruptedException {
-        return http.send(
-                        HttpRequest.newBuilder(URI.create(target.url("/concordat/" + order)))
-                                .header("Content-Type", "application/json")
-                                .POST(BodyPublishers.ofString(
-                                        "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction
-                                                + "\",\"branch\":\"1\"}]}"))
-                                .build(),
-                        BodyHandlers.ofString())
-                .body();
+    private String order(RunningNotes target, String order) {
+        return target.client().order(order, transaction, "1");
     }
 }

@@ -157,7 +157,7 @@ class InfrastructureIT {
             lock.unlock();
         }));
 
-        assertThat(app.prepared()).hasSize(inLocalTransaction ? 1 : 2);
+        assertThat(app.prepared()).hasSize(1);
         assertThat(app.notes()).isEmpty();
         assertThat(locks.lock(hourly)).isPresent();
     }
@@ -297,6 +297,6 @@ class InfrastructureIT {
         }));
 
         assertThat(app.notes()).isEmpty();
-        assertThat(app.prepared()).hasSize(2);
+        assertThat(app.prepared()).hasSize(1);
     }
 }

@@ -27,7 +27,7 @@ import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** Tests global transactions from the initiator's side. */
+/** Tests global transactions with early prepare from the initiator's side. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InitiatorIT {
 
@@ -41,8 +41,12 @@ class InitiatorIT {
 
     @BeforeAll
     void start() {
-        hotel = RunningNotes.start("hotel", coordinator);
-        travel = RunningNotes.start("travel", coordinator, "spring.http.serviceclient.hotel.base-url=" + hotel.url(""));
+        hotel = RunningNotes.start("hotel", coordinator, RunningNotes.EARLY_PREPARE);
+        travel = RunningNotes.start(
+                "travel",
+                coordinator,
+                RunningNotes.EARLY_PREPARE,
+                "spring.http.serviceclient.hotel.base-url=" + hotel.url(""));
         journeys = travel.bean(Journeys.class);
         notes = travel.bean(Notes.class);
         http = travel.bean(RestClient.class);

@@ -7,13 +7,7 @@ import dev.concordat.participant.testapp.CommitListener;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.internal.id.TransactionIds;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,7 +27,6 @@ class ParticipantIT {
             new TransactionIds(InstantSource.fixed(Instant.ofEpochMilli(1_790_000_000_000L)));
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final HttpClient http = HttpClient.newHttpClient();
     private RunningNotes bank;
     private RunningNotes ledger;
     private String transaction = "";
@@ -156,7 +149,8 @@ class ParticipantIT {
             branches.append(i == 1 ? "" : ",").append(branch(Integer.toString(i)));
         }
 
-        HttpResponse<String> response = post(bank.url("/concordat/commit"), body("concordat", branches.toString()));
+        HttpResponse<String> response =
+                bank.client().postJson("/concordat/commit", body("concordat", branches.toString()));
 
         assertThat(response.body().split("\"done\"", -1)).hasSize(21);
         assertThat(bank.notes()).hasSize(20);
@@ -259,7 +253,7 @@ class ParticipantIT {
 
     @Test
     void withoutTheHeaderNothingChanges() throws Exception {
-        HttpResponse<String> response = post(bank.url("/write/plain"), "");
+        HttpResponse<String> response = bank.client().postJson("/write/plain", "");
 
         assertThat(response.headers().firstValue("Concordat-Branches")).isEmpty();
         assertThat(bank.notes()).containsExactly("plain");
@@ -269,12 +263,7 @@ class ParticipantIT {
 
     @Test
     void malformedHeaderIsRejectedBeforeAnyWork() throws Exception {
-        HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(URI.create(bank.url("/write/a")))
-                        .header("Concordat-Transaction", "nonsense")
-                        .POST(BodyPublishers.noBody())
-                        .build(),
-                BodyHandlers.ofString());
+        HttpResponse<String> response = bank.client().call("/write/a", "nonsense");
 
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.headers().firstValue("Content-Type")).hasValue("application/problem+json");
@@ -294,25 +283,19 @@ class ParticipantIT {
                 body(
                         "concordat",
                         "{\"transaction\":\"" + transaction + "\",\"branch\":\"1'; drop table note; --\"}"))) {
-            assertThat(post(bank.url("/concordat/abort"), body).statusCode())
+            assertThat(bank.client().postJson("/concordat/abort", body).statusCode())
                     .as(body)
                     .isEqualTo(400);
         }
-        assertThat(post(bank.url("/concordat/abort"), body("other", branch("1")))
+        assertThat(bank.client()
+                        .postJson("/concordat/abort", body("other", branch("1")))
                         .statusCode())
                 .isEqualTo(409);
         assertThat(bank.fence()).isEmpty();
     }
 
-    private HttpResponse<String> call(String path, String branch) throws IOException, InterruptedException {
-        return http.send(
-                HttpRequest.newBuilder(URI.create(bank.url(path)))
-                        .header(
-                                "Concordat-Transaction",
-                                "\"" + transaction + "\";timeout=60000;branch=\"" + branch + "\"")
-                        .POST(BodyPublishers.noBody())
-                        .build(),
-                BodyHandlers.ofString());
+    private HttpResponse<String> call(String path, String branch) {
+        return bank.client().call(path, "\"" + transaction + "\";timeout=60000;branch=\"" + branch + "\"");
     }
 
     private static String branches(HttpResponse<String> response) {
@@ -323,26 +306,18 @@ class ParticipantIT {
     @Test
     void callbacksAreReachableUnderAnyControllerBasePath() throws Exception {
         try (RunningNotes below = RunningNotes.start("below", coordinator, "spring.mvc.servlet.path=/api")) {
-            HttpResponse<String> response = post(below.url("/concordat/abort"), body("concordat", branch("1")));
+            HttpResponse<String> response = below.client().postJson("/concordat/abort", body("concordat", branch("1")));
 
             assertThat(response.statusCode()).isEqualTo(200);
             assertThat(response.body()).contains("\"result\":\"done\"");
         }
     }
 
-    private String order(String order, String branch) throws IOException, InterruptedException {
-        HttpResponse<String> response = post(bank.url("/concordat/" + order), body("concordat", branch(branch)));
+    private String order(String order, String branch) {
+        HttpResponse<String> response =
+                bank.client().postJson("/concordat/" + order, body("concordat", branch(branch)));
         assertThat(response.statusCode()).isEqualTo(200);
         return response.body();
-    }
-
-    private HttpResponse<String> post(String url, String body) throws IOException, InterruptedException {
-        return http.send(
-                HttpRequest.newBuilder(URI.create(url))
-                        .header("Content-Type", "application/json")
-                        .POST(BodyPublishers.ofString(body))
-                        .build(),
-                BodyHandlers.ofString());
     }
 
     private String branch(String branch) {

@@ -90,15 +90,13 @@ class RepositoriesIT {
             assertThat(app.query("select text from letter order by id")).containsExactly("after", "new");
         }
 
-        /** HikariCP closes the connection on this error, before Hibernate rolls back. */
         @Test
         void reportsWhyTheBranchCannotBePrepared() {
             assertThatThrownBy(() -> app.bean(Journeys.class).runInBoth(() -> {
                         app.bean(Letters.class).save(new Letter(1, "never"));
                         app.bean(JdbcTemplate.class).execute("notify news");
                     }))
-                    .cause()
-                    .hasCauseInstanceOf(BranchRefusedException.class)
+                    .isInstanceOf(GlobalTransactionAbortedException.class)
                     .hasMessageContaining("notify after the outcome");
 
             assertThat(app.query("select text from letter")).isEmpty();
@@ -141,7 +139,7 @@ class RepositoriesIT {
     class DataJdbc extends Repositories {
 
         DataJdbc() {
-            super(WITHOUT_JPA);
+            super(WITHOUT_JPA, "concordat.participant.requires-new=independent");
         }
 
         @Test
@@ -156,7 +154,7 @@ class RepositoriesIT {
 
             assertThat(cards.findAll()).isEmpty();
             assertThat(app.bean(CommitListener.class).received()).isEmpty();
-            assertThat(app.prepared()).hasSize(2);
+            assertThat(app.prepared()).hasSize(1);
             app.prepared().forEach(gid -> app.execute("commit prepared '" + gid + "'"));
             assertThat(cards.findAll()).extracting(Card::text).containsExactly("hello");
         }
@@ -172,7 +170,7 @@ class RepositoriesIT {
                     .isInstanceOf(RuntimeException.class);
 
             assertThat(app.notes()).containsExactly("audit");
-            assertThat(app.prepared()).hasSize(1);
+            assertThat(app.prepared()).isEmpty();
         }
 
         @Test

@@ -141,7 +141,9 @@ class RollbackRulesIT {
     }
 
     private RunningNotes start(Class<?> application, String name, String... properties) {
-        return RunningNotes.start(application, PostgresServer.shared().createDatabase(), name, coordinator, properties);
+        String[] all = Stream.concat(Stream.of(RunningNotes.EARLY_PREPARE), Stream.of(properties))
+                .toArray(String[]::new);
+        return RunningNotes.start(application, PostgresServer.shared().createDatabase(), name, coordinator, all);
     }
 
     @AfterAll

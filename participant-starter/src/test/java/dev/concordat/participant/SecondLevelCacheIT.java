@@ -12,12 +12,6 @@ import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -47,14 +41,13 @@ class SecondLevelCacheIT {
     private static StubCoordinator coordinator;
     private static RunningNotes app;
 
-    private final HttpClient http = HttpClient.newHttpClient();
-
     @BeforeAll
     static void start() {
         coordinator = new StubCoordinator();
         app = RunningNotes.start(
                 "app",
                 coordinator,
+                RunningNotes.EARLY_PREPARE,
                 "concordat.one-phase-commit=true",
                 JPA + "jakarta.persistence.sharedCache.mode=ALL",
                 JPA + "hibernate.cache.use_second_level_cache=true",
@@ -94,15 +87,9 @@ class SecondLevelCacheIT {
                         .ifPresentOrElse(found -> found.setText(text), () -> letters.save(new Letter(id, text)))));
     }
 
-    private void order(String order) throws IOException, InterruptedException {
+    private void order(String order) {
         String[] gid = app.prepared().get(0).split(":", -1);
-        String body = "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + gid[2] + "\",\"branch\":\""
-                + gid[3] + "\"}]}";
-        HttpRequest request = HttpRequest.newBuilder(URI.create(app.url("/concordat/" + order)))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(body))
-                .build();
-        assertThat(http.send(request, BodyHandlers.ofString()).body()).contains("\"done\"");
+        assertThat(app.client().order(order, gid[2], gid[3])).contains("\"done\"");
     }
 
     private static void givenCachedRow() {

@@ -8,9 +8,6 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -36,8 +33,6 @@ class SlotQueueIT {
     private static final int SLOTS = 4;
 
     private static final int USED = 3;
-
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
     void phaseTwoIsServedWhileCallsWaitForSlots() throws Exception {
@@ -70,7 +65,8 @@ class SlotQueueIT {
                         .containsOnly(503);
 
                 for (int i = 0; i < waiting; i++) {
-                    assertThat(commit(bank, i)).contains("\"done\"");
+                    assertThat(bank.client().order("commit", transaction(i), "1"))
+                            .contains("\"done\"");
                 }
 
                 assertThat(callers.stream().map(CompletableFuture::join).filter(status -> status == 200))
@@ -89,20 +85,8 @@ class SlotQueueIT {
     }
 
     private CompletableFuture<Integer> write(RunningNotes bank, int number) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(bank.url("/write/n" + number)))
-                .header("Concordat-Transaction", "\"" + transaction(number) + "\";timeout=90000;branch=\"1\"")
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).thenApply(HttpResponse::statusCode);
-    }
-
-    private String commit(RunningNotes bank, int number) throws Exception {
-        String body = "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction(number)
-                + "\",\"branch\":\"1\"}]}";
-        HttpRequest request = HttpRequest.newBuilder(URI.create(bank.url("/concordat/commit")))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        return bank.client()
+                .callAsync("/write/n" + number, "\"" + transaction(number) + "\";timeout=90000;branch=\"1\"")
+                .thenApply(HttpResponse::statusCode);
     }
 }

@@ -12,9 +12,6 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -82,21 +79,13 @@ class SlotsIT {
     }
 
     private HttpResponse<String> call(String path) throws Exception {
-        return call(path, "\"" + T + "\";timeout=20000;branch=\"1\"");
+        return bank.client().call(path, "\"" + T + "\";timeout=20000;branch=\"1\"");
     }
 
     /** Calls the service in a conversation, which keeps the transaction open between calls. */
     private HttpResponse<String> converse(String path) throws Exception {
         calls++;
-        return call(path, "\"" + HELD + "\";timeout=60000;prepare=on-request;branch=\"" + calls + "\"");
-    }
-
-    private HttpResponse<String> call(String path, String transaction) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(bank.url(path)))
-                .header("Concordat-Transaction", transaction)
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
-        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        return bank.client().call(path, "\"" + HELD + "\";timeout=60000;prepare=on-request;branch=\"" + calls + "\"");
     }
 
     @Test

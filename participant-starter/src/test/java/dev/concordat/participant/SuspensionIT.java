@@ -52,6 +52,7 @@ class SuspensionIT {
                 database,
                 "app",
                 coordinator,
+                RunningNotes.EARLY_PREPARE,
                 "spring.datasource.hikari.auto-commit=false",
                 "spring.jpa.properties.hibernate.connection.provider_disables_autocommit=true");
         app.execute("create table parcel (id bigint primary key, version bigint not null, text text)");

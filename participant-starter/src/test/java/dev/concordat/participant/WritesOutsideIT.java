@@ -42,7 +42,8 @@ class WritesOutsideIT {
 
     @Test
     void eachWritingCallSiteIsLoggedOnceExceptDuringStartup(CapturedOutput output) throws Exception {
-        try (RunningNotes app = RunningNotes.start("app", coordinator, "logging.level.dev.concordat=info")) {
+        try (RunningNotes app = RunningNotes.start(
+                "app", coordinator, RunningNotes.EARLY_PREPARE, "logging.level.dev.concordat=info")) {
             Notes notes = app.bean(Notes.class);
             TransactionTemplate local = app.bean(TransactionTemplate.class);
             JdbcTemplate jdbc = app.bean(JdbcTemplate.class);
@@ -77,7 +78,7 @@ class WritesOutsideIT {
     @Test
     void warningSaysThatStrictModeRejectsTheWriteOfAPoolTask(CapturedOutput output) throws Exception {
         ExecutorService pool = Executors.newSingleThreadExecutor();
-        try (RunningNotes app = RunningNotes.start("app", coordinator)) {
+        try (RunningNotes app = RunningNotes.start("app", coordinator, RunningNotes.EARLY_PREPARE)) {
             Notes notes = app.bean(Notes.class);
             Runnable marked = () -> notes.write("marked");
             pool.submit(GlobalTransactionContext.outside(marked)).get();
@@ -102,6 +103,7 @@ class WritesOutsideIT {
         try (RunningNotes app = RunningNotes.start(
                 "app",
                 coordinator,
+                RunningNotes.EARLY_PREPARE,
                 "concordat.participant.writes-outside=refuse",
                 "spring.datasource.hikari.auto-commit=" + autoCommit)) {
             Notes notes = app.bean(Notes.class);

@@ -7,12 +7,9 @@ import dev.concordat.participant.internal.spring.boot.ConcordatHealthIndicator;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -53,12 +50,12 @@ class CallbackHealthIT {
     }
 
     private static int callBack(RunningNotes notes, String token) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(notes.url("/concordat/commit")))
-                .header("Authorization", "Bearer " + token)
-                .POST(BodyPublishers.ofString("{\"coordinator\":\"concordat\",\"branches\":[]}"))
-                .build();
-        return HttpClient.newHttpClient()
-                .send(request, BodyHandlers.discarding())
+        return new Http(Duration.ofMinutes(1))
+                .withToken(token)
+                .sendJson(
+                        "POST",
+                        URI.create(notes.url("/concordat/commit")),
+                        "{\"coordinator\":\"concordat\",\"branches\":[]}")
                 .statusCode();
     }
 }

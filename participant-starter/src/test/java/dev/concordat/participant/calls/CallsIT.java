@@ -76,12 +76,17 @@ class CallsIT {
     @BeforeAll
     void start() {
         hotel = RunningNotes.start(
-                CallsApplication.class, PostgresServer.shared().createDatabase(), "hotel", coordinator);
+                CallsApplication.class,
+                PostgresServer.shared().createDatabase(),
+                "hotel",
+                coordinator,
+                RunningNotes.EARLY_PREPARE);
         travel = RunningNotes.start(
                 CallsApplication.class,
                 PostgresServer.shared().createDatabase(),
                 "travel",
                 coordinator,
+                RunningNotes.EARLY_PREPARE,
                 "concordat.propagation.hosts=127.0.0.1",
                 "concordat.propagation.excluded-hosts=http://localhost:" + hotel.port() + "/idle",
                 "hotel.url=" + hotel.url(""),

@@ -53,6 +53,8 @@ class ResponsesIT {
                 PostgresServer.shared().createDatabase(),
                 "bank",
                 coordinator,
+                // Strict mode would reject untracked work before the response has to.
+                "concordat.strict=false",
                 "concordat.participant.lock-timeout=2s");
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.participant.matrix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.testapp.RunningNotes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -150,7 +151,7 @@ class AnnotationMatrixIT {
 
     @BeforeAll
     void start() {
-        matrix = new RunningMatrix();
+        matrix = new RunningMatrix(RunningNotes.EARLY_PREPARE);
     }
 
     @AfterAll

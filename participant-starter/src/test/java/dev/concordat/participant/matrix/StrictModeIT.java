@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.testapp.RunningNotes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +50,7 @@ class StrictModeIT {
 
     @BeforeAll
     void start() {
-        matrix = new RunningMatrix("concordat.strict=true");
+        matrix = new RunningMatrix(RunningNotes.EARLY_PREPARE, "concordat.strict=true");
         ledger = matrix.bean(Ledger.class);
         around = matrix.bean(Around.class);
         global = matrix.bean(GlobalSteps.class);

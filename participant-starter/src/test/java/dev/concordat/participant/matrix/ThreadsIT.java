@@ -10,6 +10,7 @@ import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OpenTasks;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
+import dev.concordat.participant.testapp.RunningNotes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ class ThreadsIT {
 
     @BeforeAll
     void start() {
-        matrix = new RunningMatrix();
+        matrix = new RunningMatrix(RunningNotes.EARLY_PREPARE);
         ledger = matrix.bean(Ledger.class);
         around = matrix.bean(Around.class);
         global = matrix.bean(GlobalSteps.class);

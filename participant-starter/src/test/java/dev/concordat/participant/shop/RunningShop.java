@@ -1,15 +1,10 @@
 package dev.concordat.participant.shop;
 
 import dev.concordat.participant.testapp.RunningNotes;
+import dev.concordat.participant.testapp.ServiceClient;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.WarmContexts;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -24,10 +19,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 public final class RunningShop implements AutoCloseable {
 
     private final ConfigurableApplicationContext context;
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final ServiceClient client;
 
     private RunningShop(ConfigurableApplicationContext context) {
         this.context = context;
+        this.client = new ServiceClient(context);
     }
 
     /** Starts the shop on these databases, which are keyed by pool name. */
@@ -37,6 +33,7 @@ public final class RunningShop implements AutoCloseable {
         all.put("spring.main.banner-mode", "off");
         all.put("spring.application.name", "shop");
         all.put("spring.autoconfigure.exclude", RunningNotes.RESILIENCE4J);
+        all.put("concordat.defaults", "2027");
         all.put("concordat.coordinator.urls", coordinator.url());
         all.put("concordat.recovery.grace", "1h");
         all.put("concordat.participant.excluded-data-sources", "archive");
@@ -81,23 +78,7 @@ public final class RunningShop implements AutoCloseable {
 
     /** Sends an order for one branch to the callback endpoint, and returns the response. */
     public String order(String order, String transaction, String branch) {
-        String port = context.getEnvironment().getRequiredProperty("local.server.port");
-        String body = "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction
-                + "\",\"branch\":\"" + branch + "\"}]}";
-        try {
-            return http.send(
-                            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/concordat/" + order))
-                                    .header("Content-Type", "application/json")
-                                    .POST(BodyPublishers.ofString(body))
-                                    .build(),
-                            BodyHandlers.ofString())
-                    .body();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return client.order(order, transaction, branch);
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The test application, running on its own database. */
+/** The test application, running on its own database with the recommended settings. */
 public final class RunningNotes implements AutoCloseable {
 
     /**
@@ -30,12 +30,17 @@ public final class RunningNotes implements AutoCloseable {
                     .filter(name -> name.startsWith("io.github.resilience4j."))
                     .collect(Collectors.joining(","));
 
+    /** Replaces the recommended settings by those of a service without any. */
+    public static final String EARLY_PREPARE = "concordat.defaults=";
+
     private final Database database;
     private final ConfigurableApplicationContext context;
+    private final ServiceClient client;
 
     private RunningNotes(Database database, ConfigurableApplicationContext context) {
         this.database = database;
         this.context = context;
+        this.client = new ServiceClient(context);
     }
 
     /** Starts the application with additional {@code name=value} properties. */
@@ -73,6 +78,9 @@ public final class RunningNotes implements AutoCloseable {
         all.put("spring.datasource.username", database.user());
         all.put("spring.datasource.password", database.password());
         all.put("spring.jpa.open-in-view", "false");
+        all.put("concordat.defaults", "2027");
+        // Journeys runs work without a local transaction, so that each test can begin its own.
+        all.put("concordat.participant.missing-transactional", "allow");
         all.put("concordat.coordinator.urls", coordinator.url());
         all.put("concordat.coordinator.decision-budget", "3s");
         all.put("concordat.recovery.grace", "1h");
@@ -97,6 +105,10 @@ public final class RunningNotes implements AutoCloseable {
 
     public Database database() {
         return database;
+    }
+
+    public ServiceClient client() {
+        return client;
     }
 
     public int port() {

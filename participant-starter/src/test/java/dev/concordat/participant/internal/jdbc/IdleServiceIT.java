@@ -39,7 +39,7 @@ class IdleServiceIT {
                         "idle",
                         coordinator,
                         "spring.datasource.url=" + direct.url().replace(":" + port + "/", ":" + wire.port() + "/"))) {
-            await("a window of 5 s with " + MOST + " round trips and one call to coordinators at most, at "
+            await("a window of 5 s with " + MOST + " round trips and two calls to coordinators at most, at "
                             + service.url("/"))
                     .pollInterval(WINDOW)
                     .atMost(WINDOW.multipliedBy(12))
@@ -52,7 +52,8 @@ class IdleServiceIT {
                         assertThat(roundTrips)
                                 .as("round trips for %s", statements)
                                 .isLessThanOrEqualTo(MOST);
-                        assertThat(requests).hasSizeLessThanOrEqualTo(1);
+                        // One renews the lease, and one lists the instances to which calls may be forwarded.
+                        assertThat(requests).hasSizeLessThanOrEqualTo(2);
                     });
         }
     }

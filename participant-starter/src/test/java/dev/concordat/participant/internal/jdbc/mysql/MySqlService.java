@@ -57,6 +57,8 @@ final class MySqlService implements AutoCloseable {
                 coordinator.url(),
                 "concordat.recovery.start-wait",
                 "0s",
+                "concordat.defaults",
+                "2027",
                 "concordat.participant.drain",
                 "0s",
                 "concordat.recovery.grace",
