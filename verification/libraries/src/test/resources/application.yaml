@@ -1,5 +1,7 @@
 concordat:
-  strict: true
+  defaults: 2027
+  # Each test begins its own local transactions inside the global one.
+  participant.missing-transactional: allow
   participant.writes-outside: allow
 spring:
   application.name: shop

@@ -22,7 +22,7 @@ class CommitCostIT {
     private static final int MAX_TRANSFERS = 5;
 
     @Test
-    void transferNeedsOneCoordinatorRequestAndOnePreparePerBranch(Sample sample) {
+    void transferNeedsOneCoordinatorRequest(Sample sample) {
         // On a busy machine, a slow commit causes a second request, so several transfers are tried.
         List<String> requests = requestsOfTransfer(sample, "counted-1");
         for (int i = 2; i <= MAX_TRANSFERS && requests.size() > 1; i++) {
@@ -37,10 +37,10 @@ class CommitCostIT {
         var transfer = sample.transferAsync("bank-a/61", "bank-b/61", "10.00", key);
         String transaction = commit.awaitTransaction();
 
-        // The two banks, the transfer record and the idempotency key.
+        // The transfer record and the idempotency key share one branch. The banks prepare on the coordinator's order.
         assertThat(sample.ledgers().prepared())
                 .filteredOn(name -> name.contains(transaction))
-                .hasSize(4);
+                .hasSize(1);
 
         commit.release();
         assertThat(transfer.join().status()).isEqualTo(201);

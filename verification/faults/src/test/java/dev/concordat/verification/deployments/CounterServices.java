@@ -5,13 +5,12 @@ import dev.concordat.verification.site.SecurityConfiguration;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +30,7 @@ final class CounterServices implements AutoCloseable {
     private static final Pattern UNUSED = Pattern.compile(
             "hibernate|jpa|jakarta.persistence|-data-|-orm|spring-cloud|feign|(?<!grpc-)netty|reactor|webflux|webclient|codec|aspect");
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(ServiceProcess.LIMIT).withHeaders(SecurityConfiguration.CREDENTIALS);
     private final Path directory = temporaryDirectory();
     private final ProcessReaper leash = ProcessReaper.start(directory);
     private final Path jar;
@@ -69,6 +67,7 @@ final class CounterServices implements AutoCloseable {
         settings.put("spring.datasource.url", counter.database().url());
         settings.put("spring.datasource.username", counter.database().user());
         settings.put("spring.datasource.password", counter.database().password());
+        settings.put("concordat.defaults", "2027");
         settings.put(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());
@@ -83,19 +82,14 @@ final class CounterServices implements AutoCloseable {
 
     CompletableFuture<Integer> call(JavaProcess initiator, String path, List<URI> callees) {
         String body = JsonMapper.shared().writeValueAsString(callees);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(initiator.url() + path))
-                .timeout(ServiceProcess.LIMIT)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        SecurityConfiguration.CREDENTIALS.forEach(request::header);
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
+        return http.sendJsonAsync("POST", URI.create(initiator.url() + path), body)
                 .thenApply(HttpResponse::statusCode);
     }
 
     @Override
     public void close() {
         leash.close();
-        http.shutdownNow();
+        http.client().shutdownNow();
     }
 
     private static Stream<Path> classPath() {

@@ -40,6 +40,10 @@ final class ShopDatabases {
         settings.put("tenants.password", of("tenant_a").password());
         settings.put("tenants.pool-size", "4");
         settings.put("bookshop.branch", ClosedPort.URL);
+        settings.put("concordat.defaults", "2027");
+        // The checkout writes to several databases, each in a local transaction of its own.
+        settings.put("concordat.participant.missing-transactional", "allow");
+        settings.put("concordat.participant.requires-new", "independent");
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
         for (String setting : extra) {
             int equals = setting.indexOf('=');

@@ -8,13 +8,12 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.bookshop.BranchStoreClient;
 import dev.concordat.verification.bookshop.Checkout;
 import dev.concordat.verification.bookshop.Sales;
+import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.LocalPostgres;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -59,7 +58,7 @@ class SlotContentionIT {
     private static final int RESPONSES = 10;
 
     private final SharedServers sharedServers = SharedServers.shared();
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final Http http = new Http(ServiceProcess.LIMIT);
     private final AtomicInteger books = new AtomicInteger();
     private LocalPostgres server;
     private FileChannel disk;
@@ -77,8 +76,11 @@ class SlotContentionIT {
                 "alter system set fsync = off");
         server.stop();
         server.restart();
-        branch = new Shops("crowdbranch", sharedServers, server::createDatabase);
-        shop = new Shops("crowdshop", sharedServers, server::createDatabase, "bookshop.branch=" + branch.url());
+        // With early prepare, a caller occupies slots while it waits for further ones.
+        String earlyPrepare = "concordat.single-transaction=false";
+        branch = new Shops("crowdbranch", sharedServers, server::createDatabase, earlyPrepare);
+        shop = new Shops(
+                "crowdshop", sharedServers, server::createDatabase, earlyPrepare, "bookshop.branch=" + branch.url());
         for (int i = 0; i < 50; i++) {
             sell();
         }
@@ -221,12 +223,8 @@ class SlotContentionIT {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         String id = TransactionId.of(System.currentTimeMillis(), random).value();
-        http.send(
-                HttpRequest.newBuilder(URI.create(branch.url() + "/sales/vanished-" + books.incrementAndGet()))
-                        .header("Concordat-Transaction", "\"" + id + "\";timeout=30000;branch=\"1\"")
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.discarding());
+        http.withHeaders(Map.of("Concordat-Transaction", "\"" + id + "\";timeout=30000;branch=\"1\""))
+                .send("POST", URI.create(branch.url() + "/sales/vanished-" + books.incrementAndGet()));
     }
 
     @Test

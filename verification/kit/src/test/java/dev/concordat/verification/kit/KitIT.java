@@ -19,7 +19,6 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
-import dev.concordat.protocol.Vote;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -199,9 +198,8 @@ class KitIT extends Shop.OnPostgres {
 
         transaction.mvc().perform(post("/orders/book")).andExpect(status().isOk());
         transaction.mvc().perform(post("/orders/sold-out")).andExpect(status().isConflict());
-        assertThat(transaction.branches())
-                .extracting(BranchesHeader.Entry::vote)
-                .containsExactly(Vote.PREPARED);
+        assertThat(transaction.branches()).singleElement().satisfies(held -> assertThat(held.vote())
+                .isNull());
         assertThat(orders.has("book")).isFalse();
 
         transaction.commit();
@@ -230,11 +228,11 @@ class KitIT extends Shop.OnPostgres {
                 .uri("http://127.0.0.1:{port}/orders/book", port)
                 .retrieve()
                 .toBodilessEntity();
-        assertThat(orders.prepared()).isOne();
+        assertThat(transaction.branches()).hasSize(1);
 
         transaction.abort();
 
-        assertThat(orders.prepared()).isZero();
+        // A branch that was still open would fail the test at its end.
         assertThat(orders.has("book")).isFalse();
         assertThatThrownBy(transaction::commit).isInstanceOf(GlobalTransactionAbortedException.class);
     }

@@ -26,7 +26,12 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** One application for the tests that build their own templates. */
-@SpringBootTest(properties = {"spring.autoconfigure.exclude=" + Shop.JPA, "concordat.outbox.poll-interval=200ms"})
+@SpringBootTest(
+        properties = {
+            "concordat.defaults=2027",
+            "spring.autoconfigure.exclude=" + Shop.JPA,
+            "concordat.outbox.poll-interval=200ms"
+        })
 @ConcordatTest
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")

@@ -1,6 +1,7 @@
 package dev.concordat.verification.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.transaction.context.OutboxCapture;
 import dev.concordat.verification.support.Ports;
@@ -111,15 +112,14 @@ class KafkaFailuresIT extends BrokerCases {
     }
 
     @Test
-    void warnsAboutAPlainProducer(CapturedOutput output) {
+    void rejectsAPlainProducer() {
         Kafka.create(name, Map.of());
         try (var producer = bean(new KafkaProducer<>(
                 factory.getConfigurationProperties(), new StringSerializer(), new StringSerializer()))) {
-            work.both(() -> assertThat(producer.send(new ProducerRecord<>(name, "direct")))
-                    .succeedsWithin(TIMEOUT));
+            assertThatThrownBy(() -> work.both(() -> assertThat(producer.send(new ProducerRecord<>(name, "direct")))
+                            .isNotNull()))
+                    .hasMessageContainingAll("rejects KafkaProducer.send", "bypass the outbox");
         }
-
-        assertThat(output).contains("bypass the outbox", "client=KafkaProducer.send");
     }
 
     @ParameterizedTest

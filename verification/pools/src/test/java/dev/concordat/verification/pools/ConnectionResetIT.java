@@ -53,8 +53,11 @@ class ConnectionResetIT {
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, true", "MARIADB, false"})
     void unknownPoolGetsItsConnectionsBackUnchanged(Server server, boolean autoCommit) throws SQLException {
-        try (ShopOnPool shop =
-                new ShopOnPool(tomcat(server, autoCommit), UnknownPool::new, "concordat.participant.snapshots=true")) {
+        try (ShopOnPool shop = new ShopOnPool(
+                tomcat(server, autoCommit),
+                UnknownPool::new,
+                "concordat.participant.snapshots=true",
+                "concordat.strict=false")) {
             for (Scenario scenario :
                     List.of(Scenario.COMMIT, Scenario.CONVERSATION_ABORT, Scenario.OUTBOX, Scenario.CONSISTENT_READ)) {
                 scenario.run(shop);

@@ -39,7 +39,7 @@ class DruidWallIT {
                         () -> service.jdbc().update("update account set balance = balance + ? where id = 1", 1);
                 List<GlobalTransactionOptions> kinds = List.of(
                         DEFAULTS,
-                        DEFAULTS.withPrepare(Prepare.ON_REQUEST),
+                        DEFAULTS.withPrepare(Prepare.ON_RETURN),
                         DEFAULTS.withLocks("account"),
                         DEFAULTS.withIdempotencyKey("key"));
                 kinds.forEach(options -> service.inBranch(options, deposit));
@@ -87,8 +87,7 @@ class DruidWallIT {
                 RunningService.createDatabase(server),
                 "spring.datasource.druid.filter.stat.enabled=true",
                 "spring.datasource.druid.filter.wall.enabled=true",
-                "concordat.participant.snapshots=true",
-                "concordat.strict=true")) {
+                "concordat.participant.snapshots=true")) {
             service.deposit();
 
             assertThat(service.inConsistentRead(service::balance)).isOne();
@@ -101,7 +100,7 @@ class DruidWallIT {
         TransactionTemplate local = service.context().getBean(TransactionTemplate.class);
         assertThatThrownBy(() -> service.context()
                         .getBean(GlobalTransactionTemplate.class)
-                        .execute(DEFAULTS, transaction -> {
+                        .execute(DEFAULTS.withPrepare(Prepare.ON_RETURN), transaction -> {
                             local.execute(status -> deposit.get());
                             return local.execute(status -> deposit.get());
                         }))

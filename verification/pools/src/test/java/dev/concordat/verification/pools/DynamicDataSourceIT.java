@@ -93,7 +93,6 @@ class DynamicDataSourceIT {
             context = RoutedShop.start(RoutedShop.arguments(
                     coordinator.url(),
                     all,
-                    "concordat.strict=true",
                     "concordat.single-transaction=" + singleTransaction,
                     "concordat.participant.excluded-data-sources=dataSource[audit]",
                     "spring.datasource.dynamic.lazy=true"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.verification.support.Database;
 import java.io.File;
 import java.net.URL;
@@ -128,7 +129,7 @@ class OwnConnectionsIT {
 
     @Test
     void unknownPoolIsSharedWithAWarning(CapturedOutput output) {
-        try (RunningService service = RunningService.start(unknownPool(), SNAPSHOTS)) {
+        try (RunningService service = RunningService.start(unknownPool(), SNAPSHOTS, "concordat.strict=false")) {
             service.deposit();
 
             assertThat(service.inConsistentRead(service::balance)).isOne();
@@ -178,9 +179,10 @@ class OwnConnectionsIT {
         }
         return service.inConsistentRead(() -> {
             assertThat(service.balance()).isEqualTo(CALLERS);
+            Callable<Integer> inner = () -> depositDuringReads(service, threads, reads - 1);
             try {
-                int rows = threads.submit(() -> depositDuringReads(service, threads, reads - 1))
-                        .get(30, TimeUnit.SECONDS);
+                int rows =
+                        threads.submit(GlobalTransactionContext.outside(inner)).get(30, TimeUnit.SECONDS);
                 assertThat(service.balance()).isEqualTo(CALLERS);
                 return rows;
             } catch (Exception e) {

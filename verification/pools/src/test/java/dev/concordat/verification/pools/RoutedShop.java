@@ -45,13 +45,22 @@ class RoutedShop {
 
     static List<String> arguments(URI coordinator, Map<String, Database> sources, String... more) {
         Map<String, String> properties = new TreeMap<>(Map.of(
-                "spring.main.banner-mode", "off",
-                "spring.application.name", "shop",
-                "spring.datasource.dynamic.enabled", "true",
-                "spring.datasource.dynamic.strict", "true",
-                "spring.datasource.dynamic.hikari.min-idle", "0",
-                "concordat.participant.requires-new", "join",
-                "concordat.coordinator.urls", coordinator.toString()));
+                "spring.main.banner-mode",
+                "off",
+                "spring.application.name",
+                "shop",
+                "spring.datasource.dynamic.enabled",
+                "true",
+                "spring.datasource.dynamic.strict",
+                "true",
+                "spring.datasource.dynamic.hikari.min-idle",
+                "0",
+                "concordat.defaults",
+                "2027",
+                "concordat.participant.requires-new",
+                "join",
+                "concordat.coordinator.urls",
+                coordinator.toString()));
         sources.forEach((key, database) -> {
             String prefix = "spring.datasource.dynamic.datasource." + key;
             properties.put(prefix + ".url", database.url());

@@ -65,6 +65,7 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
                             .properties(
                                     "spring.main.banner-mode=off",
                                     "spring.application.name=bank",
+                                    "concordat.defaults=2027",
                                     "concordat.coordinator.urls=" + coordinator.url())
                             .properties(properties)
                             .run());

@@ -36,16 +36,17 @@ enum Scenario {
     CONSISTENT_READ;
 
     static final GlobalTransactionOptions CONVERSATION = DEFAULTS.withPrepare(Prepare.ON_REQUEST);
+    private static final GlobalTransactionOptions EARLY_PREPARE = DEFAULTS.withPrepare(Prepare.ON_RETURN);
 
     void run(ShopOnPool shop) {
         String note = name();
         switch (this) {
             case COMMIT -> {
-                shop.commit(DEFAULTS, () -> shop.write(note));
+                shop.commit(EARLY_PREPARE, () -> shop.write(note));
                 shop.assertStored(note, 1);
             }
             case ABORT -> {
-                shop.abort(DEFAULTS, () -> shop.write(note));
+                shop.abort(EARLY_PREPARE, () -> shop.write(note));
                 shop.assertStored(note, 0);
             }
             case READ_ONLY ->

@@ -72,7 +72,8 @@ class StartupTrialIT {
         try (HikariDataSource pool =
                 (HikariDataSource) Pool.HIKARI.create(RunningService.createDatabase(Server.MARIADB), 1, false)) {
             pool.setConnectionInitSql("select * from account");
-            try (RunningService service = RunningService.start(pool)) {
+            // A pool of one connection admits no conversation.
+            try (RunningService service = RunningService.start(pool, "concordat.single-transaction=false")) {
                 assertThat(service.deposit()).isOne();
             }
         }

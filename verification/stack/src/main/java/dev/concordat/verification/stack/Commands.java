@@ -16,9 +16,6 @@ import java.util.stream.Stream;
 /** Builds the command lines of a stack's processes. */
 public final class Commands {
 
-    /** The argument with which the transfer service has the setting that the sample is shipped with. */
-    static final String SINGLE_TRANSACTION = "--concordat.single-transaction=true";
-
     private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
     private static final String BANK = "sample-bank/bank/target/concordat-sample-bank.jar";
     private static final String TRANSFER = "sample-bank/transfer/target/concordat-sample-transfer.jar";
@@ -87,8 +84,6 @@ public final class Commands {
                 ports.transfer(),
                 database,
                 List.of(
-                        // Most suites count the messages of early prepare, or stop a process at one of its steps.
-                        "--concordat.single-transaction=false",
                         "--transfer.data-dir=" + data.resolve("transfer"),
                         "--transfer.banks.bank-a=" + url("bank-a", ports.bankA()),
                         "--transfer.banks.bank-b=" + url("bank-b", ports.bankB())));

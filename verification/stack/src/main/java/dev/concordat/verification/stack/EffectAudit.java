@@ -19,9 +19,9 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record EffectAudit(long fees, long wrongFees, long events, long wrongEvents) {
 
-    /** The arguments that make the transfer service charge fees and publish events, with its recommended settings. */
+    /** The arguments that make the transfer service charge fees and publish events. */
     public static final Map<String, List<String>> ENABLED =
-            Map.of("transfer", List.of("--spring.profiles.active=fees,events", Commands.SINGLE_TRANSACTION));
+            Map.of("transfer", List.of("--spring.profiles.active=fees,events"));
 
     /** Returns the result that is expected after the given number of transfers. */
     public static EffectAudit expectedAfter(long transfers) {

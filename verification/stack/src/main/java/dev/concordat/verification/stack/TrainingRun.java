@@ -99,7 +99,7 @@ final class TrainingRun {
                 repository,
                 repository.resolve(WORK_DIRECTORY),
                 ports,
-                Map.of("transfer", List.of("--transfer.banks.bank-b=" + ClosedPort.URL, Commands.SINGLE_TRANSACTION)));
+                Map.of("transfer", List.of("--transfer.banks.bank-b=" + ClosedPort.URL)));
         Commands commands =
                 new Commands(plan, data, jar -> UnpackedJar.unpacked(jar).forTraining(CACHE));
         try (ProcessReaper reaper = ProcessReaper.start(data);

@@ -56,6 +56,7 @@ class ClinicIT {
                         "--server.port=0",
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=desk",
+                        "--concordat.defaults=2027",
                         "--concordat.coordinator.urls=" + sharedServers.coordinator());
         visits = desk.getBean(Desk.Visits.class);
         http = desk.getBean(RestClient.class);
@@ -159,7 +160,7 @@ class ClinicIT {
 
     @Test
     void withoutAConversationTheSecondCallDoesNotSeeTheFirst() {
-        assertThatThrownBy(() -> visits.asUsual(() -> visit(clinic, "jpa")))
+        assertThatThrownBy(() -> visits.withEarlyPrepare(() -> visit(clinic, "jpa")))
                 .isInstanceOf(HttpClientErrorException.NotFound.class);
     }
 

@@ -34,8 +34,8 @@ public class Desk {
         }
 
         /** Runs with early prepare, so a call does not see the writes of earlier calls. */
-        @GlobalTransactional
-        public void asUsual(Runnable work) {
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        public void withEarlyPrepare(Runnable work) {
             work.run();
         }
     }
