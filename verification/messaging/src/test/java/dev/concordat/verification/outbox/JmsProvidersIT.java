@@ -30,10 +30,12 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.QosSettings;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
 @Tag("long")
+@TestPropertySource(properties = {"concordat.strict=false", "concordat.single-transaction=false"})
 class JmsProvidersIT extends BrokerCases {
 
     @AutoClose

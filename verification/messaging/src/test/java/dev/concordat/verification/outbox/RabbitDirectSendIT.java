@@ -43,10 +43,12 @@ import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.support.converter.JacksonJsonMessageConverter;
 import org.springframework.amqp.support.postprocessor.GZipPostProcessor;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.test.context.TestPropertySource;
 
 /** Compares the outbox with direct sends to RabbitMQ, also when the broker rejects or returns messages. */
 @EnabledIfSystemProperty(named = "test.rabbitmq", matches = "true")
 @Tag("rabbitmq")
+@TestPropertySource(properties = {"concordat.strict=false", "concordat.single-transaction=false"})
 class RabbitDirectSendIT extends BrokerCases {
 
     @AutoClose
