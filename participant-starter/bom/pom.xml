@@ -84,32 +84,23 @@
                     </copy>
                   </sequential>
                 </macrodef>
-                <relocate name="spring-boot-starter" from="0.1.0-SNAPSHOT"/>
-                <relocate name="spring-boot3-starter" from="0.1.0-SNAPSHOT"/>
-                <relocate name="participant-core" from="0.1.0-SNAPSHOT"/>
-                <relocate name="test" from="0.1.0-SNAPSHOT"/>
-                <relocate name="outbox" from="0.1.0-SNAPSHOT"/>
-                <relocate name="protocol" from="0.1.0-SNAPSHOT"/>
-                <relocate name="db-migrations" from="0.1.0-SNAPSHOT"/>
-                <relocate name="bom" from="0.1.0-SNAPSHOT" template="bom"/>
-                <relocate name="spring-boot-starter" from="0.5.0"/>
-                <relocate name="spring-boot3-starter" from="0.5.0"/>
-                <relocate name="participant-core" from="0.5.0"/>
-                <relocate name="test" from="0.5.0"/>
-                <relocate name="outbox" from="0.5.0"/>
-                <relocate name="protocol" from="0.5.0"/>
-                <relocate name="db-migrations" from="0.5.0"/>
-                <relocate name="bom" from="0.5.0" template="bom"/>
-                <relocate name="version-check" from="0.5.0"/>
-                <relocate name="spring-boot-starter" from="0.6.0"/>
-                <relocate name="spring-boot3-starter" from="0.6.0"/>
-                <relocate name="participant-core" from="0.6.0"/>
-                <relocate name="test" from="0.6.0"/>
-                <relocate name="outbox" from="0.6.0"/>
-                <relocate name="protocol" from="0.6.0"/>
-                <relocate name="db-migrations" from="0.6.0"/>
-                <relocate name="bom" from="0.6.0" template="bom"/>
-                <relocate name="version-check" from="0.6.0"/>
+                <macrodef name="release">
+                  <attribute name="version"/>
+                  <sequential>
+                    <relocate name="spring-boot-starter" from="@{version}"/>
+                    <relocate name="spring-boot3-starter" from="@{version}"/>
+                    <relocate name="participant-core" from="@{version}"/>
+                    <relocate name="test" from="@{version}"/>
+                    <relocate name="outbox" from="@{version}"/>
+                    <relocate name="protocol" from="@{version}"/>
+                    <relocate name="db-migrations" from="@{version}"/>
+                    <relocate name="version-check" from="@{version}"/>
+                    <relocate name="bom" from="@{version}" template="bom"/>
+                  </sequential>
+                </macrodef>
+                <release version="0.1.0-SNAPSHOT"/>
+                <release version="0.5.0"/>
+                <release version="0.6.0"/>
               </target>
             </configuration>
           </execution>
@@ -118,241 +109,38 @@
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.1.4</version>
+        <!-- An execution installs one file, which its id names. -->
+        <configuration>
+          <file>target/${mojoExecution.executionId}.pom</file>
+          <pomFile>target/${mojoExecution.executionId}.pom</pomFile>
+        </configuration>
         <executions>
-          <execution>
-            <id>spring-boot-starter-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/spring-boot-starter-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/spring-boot-starter-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot3-starter-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/spring-boot3-starter-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/spring-boot3-starter-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>participant-core-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/participant-core-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/participant-core-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/test-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/test-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>outbox-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/outbox-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/outbox-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>protocol-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/protocol-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/protocol-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>db-migrations-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/db-migrations-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/db-migrations-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>bom-0.1.0-SNAPSHOT</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/bom-0.1.0-SNAPSHOT.pom</file>
-              <pomFile>target/bom-0.1.0-SNAPSHOT.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot-starter-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/spring-boot-starter-0.5.0.pom</file>
-              <pomFile>target/spring-boot-starter-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot3-starter-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/spring-boot3-starter-0.5.0.pom</file>
-              <pomFile>target/spring-boot3-starter-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>participant-core-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/participant-core-0.5.0.pom</file>
-              <pomFile>target/participant-core-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/test-0.5.0.pom</file>
-              <pomFile>target/test-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>outbox-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/outbox-0.5.0.pom</file>
-              <pomFile>target/outbox-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>protocol-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/protocol-0.5.0.pom</file>
-              <pomFile>target/protocol-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>db-migrations-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/db-migrations-0.5.0.pom</file>
-              <pomFile>target/db-migrations-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>bom-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/bom-0.5.0.pom</file>
-              <pomFile>target/bom-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>version-check-0.5.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/version-check-0.5.0.pom</file>
-              <pomFile>target/version-check-0.5.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot-starter-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/spring-boot-starter-0.6.0.pom</file>
-              <pomFile>target/spring-boot-starter-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>spring-boot3-starter-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/spring-boot3-starter-0.6.0.pom</file>
-              <pomFile>target/spring-boot3-starter-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>participant-core-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/participant-core-0.6.0.pom</file>
-              <pomFile>target/participant-core-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/test-0.6.0.pom</file>
-              <pomFile>target/test-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>outbox-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/outbox-0.6.0.pom</file>
-              <pomFile>target/outbox-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>protocol-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/protocol-0.6.0.pom</file>
-              <pomFile>target/protocol-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>db-migrations-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/db-migrations-0.6.0.pom</file>
-              <pomFile>target/db-migrations-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>bom-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/bom-0.6.0.pom</file>
-              <pomFile>target/bom-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>version-check-0.6.0</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>target/version-check-0.6.0.pom</file>
-              <pomFile>target/version-check-0.6.0.pom</pomFile>
-            </configuration>
-          </execution>
+          <execution><id>spring-boot-starter-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot3-starter-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>participant-core-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>test-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>outbox-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>protocol-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>db-migrations-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>bom-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot-starter-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot3-starter-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>participant-core-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>test-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>outbox-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>protocol-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>db-migrations-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>bom-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>version-check-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot-starter-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot3-starter-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>participant-core-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>test-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>outbox-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>protocol-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>db-migrations-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>bom-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>version-check-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
         </executions>
       </plugin>
       <plugin>
