@@ -121,7 +121,7 @@
     <embedded-postgres-binaries.version>17.11.0</embedded-postgres-binaries.version>
     <commonmark.version>0.33.0</commonmark.version>
     <error-prone.version>2.50.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <lit-html.version>3.3.2</lit-html.version>
     <okhttp.version>4.12.0</okhttp.version>
@@ -130,7 +130,7 @@
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
     <protobuf.version>4.33.6</protobuf.version>
-    <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
+    <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <ratis.version>3.3.0</ratis.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <pitest.version>1.30.2</pitest.version>
@@ -574,7 +574,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <executions>
           <execution>
             <id>progress</id>

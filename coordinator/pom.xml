@@ -115,7 +115,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.6</version>
+      <version>3.9.7</version>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>

@@ -114,7 +114,7 @@
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-amqp</artifactId>
-      <version>7.1.0</version>
+      <version>7.1.3</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
