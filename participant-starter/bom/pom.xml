@@ -6,7 +6,7 @@
   <!-- No parent: importing this must not change the versions that an application's Spring Boot manages. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: BOM</name>
   <description>Versions of the Concordat artifacts that applications use</description>
@@ -101,6 +101,7 @@
                 <release version="0.1.0-SNAPSHOT"/>
                 <release version="0.5.0"/>
                 <release version="0.6.0"/>
+                <release version="0.7.0"/>
               </target>
             </configuration>
           </execution>
@@ -141,6 +142,15 @@
           <execution><id>db-migrations-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
           <execution><id>bom-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
           <execution><id>version-check-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot-starter-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>spring-boot3-starter-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>participant-core-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>test-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>outbox-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>protocol-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>db-migrations-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>bom-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
+          <execution><id>version-check-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
         </executions>
       </plugin>
       <plugin>
