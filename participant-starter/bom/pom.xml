@@ -58,24 +58,26 @@
 
   <build>
     <plugins>
-      <!-- These two plugins install POMs that lead from the earlier versions to this one. Releases 0.1 to 0.4 had the version
-           0.1.0-SNAPSHOT. -->
+      <!-- Installs POMs that lead from the earlier versions to this one. Releases 0.1 to 0.4 had the version 0.1.0-SNAPSHOT.
+           The goal install-file is an aggregator, which in a parallel build can empty the class path of another module. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <executions>
           <execution>
             <id>relocations</id>
-            <phase>verify</phase>
+            <phase>install</phase>
             <goals><goal>run</goal></goals>
             <configuration>
+              <skip>${maven.install.skip}</skip>
               <target>
                 <macrodef name="relocate">
                   <attribute name="name"/>
                   <attribute name="from"/>
                   <attribute name="template" default="jar"/>
                   <sequential>
-                    <copy file="src/relocations/@{template}.xml" tofile="target/@{name}-@{from}.pom" overwrite="true">
+                    <copy file="src/relocations/@{template}.xml" overwrite="true"
+                      tofile="${settings.localRepository}/dev/concordat/concordat-@{name}/@{from}/concordat-@{name}-@{from}.pom">
                       <filterset>
                         <filter token="artifact" value="concordat-@{name}"/>
                         <filter token="old" value="@{from}"/>
@@ -110,48 +112,6 @@
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.1.4</version>
-        <!-- An execution installs one file, which its id names. -->
-        <configuration>
-          <file>target/${mojoExecution.executionId}.pom</file>
-          <pomFile>target/${mojoExecution.executionId}.pom</pomFile>
-        </configuration>
-        <executions>
-          <execution><id>spring-boot-starter-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot3-starter-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>participant-core-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>test-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>outbox-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>protocol-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>db-migrations-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>bom-0.1.0-SNAPSHOT</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot-starter-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot3-starter-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>participant-core-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>test-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>outbox-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>protocol-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>db-migrations-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>bom-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>version-check-0.5.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot-starter-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot3-starter-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>participant-core-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>test-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>outbox-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>protocol-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>db-migrations-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>bom-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>version-check-0.6.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot-starter-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>spring-boot3-starter-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>participant-core-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>test-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>outbox-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>protocol-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>db-migrations-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>bom-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-          <execution><id>version-check-0.7.0</id><phase>install</phase><goals><goal>install-file</goal></goals></execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-deploy-plugin</artifactId>
