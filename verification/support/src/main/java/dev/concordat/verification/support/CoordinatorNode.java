@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * the same node with another {@link CoordinatorLauncher}, as an upgrade does.
  *
  * @param name the process's name, and in a cluster the node id
- * @param url the base URL, on a free loopback port
+ * @param url the base URL, by default on a free loopback port
  * @param raftAddress {@code host:port}
  * @param arguments the application arguments
  */
@@ -26,8 +26,12 @@ public record CoordinatorNode(String name, URI url, String raftAddress, List<Str
 
     /** Returns the only node of a cluster. It has the default node id. */
     public static CoordinatorNode single(String name, Path dataDir) {
-        String raftAddress = freeAddress(LOOPBACK);
-        return create(name, raftAddress, dataDir).with("--concordat.raft.address=" + raftAddress);
+        return at(name, freeUrl(), freeAddress(LOOPBACK), dataDir);
+    }
+
+    /** Returns a single node with the given addresses. {@link #withMembers} makes it part of a cluster. */
+    public static CoordinatorNode at(String name, URI url, String raftAddress, Path dataDir) {
+        return create(name, url, raftAddress, dataDir).with("--concordat.raft.address=" + raftAddress);
     }
 
     /** Returns the members of a cluster. Each has a data directory of its name below {@code data}. */
@@ -38,7 +42,7 @@ public record CoordinatorNode(String name, URI url, String raftAddress, List<Str
     /** Returns the members of a cluster, whose Raft addresses have the given host for each name. */
     public static List<CoordinatorNode> cluster(List<String> names, Path data, UnaryOperator<String> raftHosts) {
         List<CoordinatorNode> nodes = names.stream()
-                .map(name -> create(name, freeAddress(raftHosts.apply(name)), data.resolve(name)))
+                .map(name -> create(name, freeUrl(), freeAddress(raftHosts.apply(name)), data.resolve(name)))
                 .toList();
         return nodes.stream().map(node -> node.withMembers(nodes)).toList();
     }
@@ -76,17 +80,21 @@ public record CoordinatorNode(String name, URI url, String raftAddress, List<Str
         return Integer.parseInt(raftAddress.substring(raftAddress.lastIndexOf(':') + 1));
     }
 
-    private CoordinatorNode withMembers(List<CoordinatorNode> members) {
+    /** Returns this node with its name as the node id, and with the cluster's initial members. */
+    public CoordinatorNode withMembers(List<CoordinatorNode> members) {
         String list = members.stream()
                 .map(member -> member.name + "=" + member.raftAddress)
                 .collect(Collectors.joining(","));
         return with("--concordat.node-id=" + name, "--concordat.raft.members=" + list);
     }
 
-    private static CoordinatorNode create(String name, String raftAddress, Path dataDir) {
-        URI url = URI.create("http://" + freeAddress(LOOPBACK));
+    private static CoordinatorNode create(String name, URI url, String raftAddress, Path dataDir) {
         return new CoordinatorNode(
                 name, url, raftAddress, List.of("--server.port=" + url.getPort(), "--concordat.data-dir=" + dataDir));
+    }
+
+    private static URI freeUrl() {
+        return URI.create("http://" + freeAddress(LOOPBACK));
     }
 
     private static String freeAddress(String host) {

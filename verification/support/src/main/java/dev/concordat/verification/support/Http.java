@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
 
 /**
  * An HTTP/1.1 client for text bodies. It returns the response whatever its status, follows no redirects, and propagates
@@ -27,13 +28,12 @@ public final class Http {
 
     /** Creates such a client with a shorter timeout for connecting. */
     public Http(Duration timeout, Duration connectTimeout) {
-        this(
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(connectTimeout)
-                        .build(),
-                timeout,
-                Map.of());
+        this(builder(connectTimeout).build(), timeout, Map.of());
+    }
+
+    /** Creates such a client with its own certificates for HTTPS. */
+    public Http(Duration timeout, SSLContext tls) {
+        this(builder(timeout).sslContext(tls).build(), timeout, Map.of());
     }
 
     private Http(HttpClient client, Duration timeout, Map<String, String> headers) {
@@ -54,6 +54,11 @@ public final class Http {
         return withHeaders(Map.of("Authorization", "Bearer " + token));
     }
 
+    /** Returns a client that shares this one's connections and connect timeout, with another timeout for responses. */
+    public Http withTimeout(Duration other) {
+        return new Http(client, other, headers);
+    }
+
     public HttpResponse<String> get(URI url) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(url));
     }
@@ -70,6 +75,12 @@ public final class Http {
     public HttpResponse<String> send(String method, URI url, String contentType, String body)
             throws IOException, InterruptedException {
         return send(withBody(method, url, contentType, body));
+    }
+
+    /** Adds the timeout and the headers to the request, and sends it. For bodies that are binary or chunked. */
+    public <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> handler)
+            throws IOException, InterruptedException {
+        return client.send(complete(request), handler);
     }
 
     /** Sends a request without a body or a content type, and does not wait. */
@@ -91,7 +102,7 @@ public final class Http {
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return client.send(complete(request), HttpResponse.BodyHandlers.ofString());
+        return send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     private CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest.Builder request) {
@@ -101,6 +112,10 @@ public final class Http {
     private HttpRequest complete(HttpRequest.Builder request) {
         headers.forEach(request::header);
         return request.timeout(timeout).build();
+    }
+
+    private static HttpClient.Builder builder(Duration connectTimeout) {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connectTimeout);
     }
 
     private static HttpRequest.Builder withBody(String method, URI url, String contentType, String body) {

@@ -48,6 +48,15 @@ class HttpTest {
         assertThat(http.get(url).body()).isEqualTo("GET null null []");
     }
 
+    @Test
+    void anotherTimeoutKeepsTheHeaders() throws Exception {
+        HttpResponse<String> response =
+                http.withToken("secret").withTimeout(Duration.ofMinutes(2)).get(url);
+
+        assertThat(response.request().timeout()).contains(Duration.ofMinutes(2));
+        assertThat(response.body()).isEqualTo("GET null Bearer secret []");
+    }
+
     private static void echo(HttpExchange exchange) throws IOException {
         byte[] body = "%s %s %s [%s]"
                 .formatted(
