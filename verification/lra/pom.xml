@@ -72,6 +72,11 @@
       <artifactId>awaitility</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>1.0.1</version>
+    </dependency>
+    <dependency>
       <groupId>junit</groupId>
       <artifactId>junit</artifactId>
       <version>4.13.2</version>
@@ -79,6 +84,8 @@
   </dependencies>
 
   <build>
+    <!-- Compiles the harness from its sources, so that the support module need not be built or installed. -->
+    <sourceDirectory>../support/src/main/java</sourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -97,6 +104,18 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
+        <configuration>
+          <!-- The compiler adds the classes that these use. The others need further libraries. -->
+          <includes>
+            <include>**/CoordinatorLauncher.java</include>
+            <include>**/CoordinatorNode.java</include>
+            <include>**/Http.java</include>
+            <include>**/JavaProcess.java</include>
+            <include>**/Ports.java</include>
+            <include>**/ProcessReaper.java</include>
+            <include>**/TcpRelay.java</include>
+          </includes>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

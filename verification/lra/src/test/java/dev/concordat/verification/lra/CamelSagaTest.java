@@ -3,6 +3,7 @@ package dev.concordat.verification.lra;
 import static org.awaitility.Awaitility.await;
 import static org.junit.Assert.assertThrows;
 
+import dev.concordat.verification.support.Ports;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,7 +20,7 @@ import org.junit.Test;
 public class CamelSagaTest {
 
     private final List<String> events = new CopyOnWriteArrayList<>();
-    private final int port = CoordinatorCluster.freePort();
+    private final int port = Ports.free();
 
     @Test
     public void completesASagaAndCompensatesAFailedOneInReverseOrder() throws Exception {

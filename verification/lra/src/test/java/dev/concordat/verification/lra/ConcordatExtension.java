@@ -1,5 +1,7 @@
 package dev.concordat.verification.lra;
 
+import dev.concordat.verification.support.Http;
+import dev.concordat.verification.support.Ports;
 import org.eclipse.microprofile.lra.tck.service.spi.LRARecoveryService;
 import org.jboss.arquillian.container.test.spi.client.deployment.ApplicationArchiveProcessor;
 import org.jboss.arquillian.core.spi.LoadableExtension;
@@ -18,9 +20,9 @@ public final class ConcordatExtension implements LoadableExtension, ApplicationA
     @Override
     public void process(Archive<?> archive, TestClass test) {
         System.setProperty("quarkus.lra.coordinator-url", CoordinatorCluster.INSTANCE.url() + "/lra-coordinator");
-        System.getProperties().putIfAbsent("quarkus.http.test-port", String.valueOf(CoordinatorCluster.freePort()));
+        System.getProperties().putIfAbsent("quarkus.http.test-port", String.valueOf(Ports.free()));
         archive.as(WebArchive.class)
-                .addClasses(DeploymentUrl.class, RecoveryService.class, Http.class)
+                .addClasses(DeploymentUrl.class, RecoveryService.class, Requests.class, Http.class)
                 .addAsServiceProvider(LRARecoveryService.class, RecoveryService.class);
     }
 }

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.Assert.assertEquals;
 
 import java.net.http.HttpResponse;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.microprofile.lra.annotation.ws.rs.LRA;
 import org.jboss.arquillian.container.test.api.Deployment;
@@ -25,26 +26,26 @@ public class LeaderFailoverTest {
     }
 
     @Test
-    public void theNewLeaderContinuesActiveAndCancellingLras() throws InterruptedException {
-        String active = Http.ok("PUT", url("train/book"));
-        String trip = Http.ok("PUT", url("flight/book"));
-        Http.ok("PUT", url("hotel/book-nested"), LRA.LRA_HTTP_CONTEXT_HEADER, trip);
+    public void theNewLeaderContinuesActiveAndCancellingLras() {
+        String active = Requests.ok("PUT", url("train/book"));
+        String trip = Requests.ok("PUT", url("flight/book"));
+        Requests.ok("PUT", url("hotel/book-nested"), Map.of(LRA.LRA_HTTP_CONTEXT_HEADER, trip));
         CompletableFuture<HttpResponse<String>> failure = CompletableFuture.supplyAsync(
-                () -> Http.send("PUT", url("car/end/500"), LRA.LRA_HTTP_CONTEXT_HEADER, trip));
+                () -> Requests.send("PUT", url("car/end/500"), Map.of(LRA.LRA_HTTP_CONTEXT_HEADER, trip)));
         awaitBody(url("all/events"), "completed hotel, compensated car, compensating hotel");
 
         CoordinatorCluster.INSTANCE.killLeader();
 
         awaitBody(trip + "/status", "Cancelling");
-        Http.ok("PUT", url("taxi/end/200"), LRA.LRA_HTTP_CONTEXT_HEADER, active);
+        Requests.ok("PUT", url("taxi/end/200"), Map.of(LRA.LRA_HTTP_CONTEXT_HEADER, active));
         awaitBody(active + "/status", "Closed");
-        Http.ok("PUT", url("hotel/release"));
+        Requests.ok("PUT", url("hotel/release"));
         awaitBody(trip + "/status", "Cancelled");
         assertEquals(500, failure.join().statusCode());
         assertEquals(
                 "completed hotel, compensated car, compensating hotel, completed train, completed taxi,"
                         + " compensated hotel, compensated flight",
-                Http.ok("GET", url("all/events")));
+                Requests.ok("GET", url("all/events")));
     }
 
     private static String url(String path) {
@@ -54,6 +55,6 @@ public class LeaderFailoverTest {
     private static void awaitBody(String url, String expected) {
         await().atMost(CoordinatorCluster.TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> Http.ok("GET", url), expected::equals);
+                .until(() -> Requests.ok("GET", url), expected::equals);
     }
 }

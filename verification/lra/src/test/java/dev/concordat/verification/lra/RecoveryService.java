@@ -13,7 +13,7 @@ public final class RecoveryService implements LRARecoveryService {
 
     @Override
     public boolean waitForEndPhaseReplay(URI lra) {
-        return !Http.json(lra.resolve("recovery").toString())
+        return !Requests.json(lra.resolve("recovery").toString())
                 .findValuesAsText("lraId")
                 .contains(lra.toString());
     }

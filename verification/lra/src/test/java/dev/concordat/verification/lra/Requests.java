@@ -2,34 +2,30 @@ package dev.concordat.verification.lra;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Map;
 
 /** Sends requests without a body. Unlike a JAX-RS client, it does not propagate the current LRA. */
-final class Http {
+final class Requests {
 
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Http HTTP = new Http(Duration.ofMinutes(1));
 
-    private Http() {}
+    private Requests() {}
 
-    static HttpResponse<String> send(String method, String url, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
-                .timeout(Duration.ofMinutes(1))
-                .method(method, HttpRequest.BodyPublishers.noBody());
-        if (headers.length > 0) {
-            request.headers(headers);
-        }
-        return CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .join();
+    static HttpResponse<String> send(String method, String url, Map<String, String> headers) {
+        return HTTP.withHeaders(headers).sendAsync(method, URI.create(url)).join();
     }
 
-    static String ok(String method, String url, String... headers) {
+    static String ok(String method, String url) {
+        return ok(method, url, Map.of());
+    }
+
+    static String ok(String method, String url, Map<String, String> headers) {
         HttpResponse<String> response = send(method, url, headers);
         if (response.statusCode() != 200) {
             throw new IllegalStateException(response + ": " + response.body());
