@@ -1,5 +1,6 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.UnpackedJar;
@@ -55,19 +56,14 @@ public final class Commands {
 
     /** Returns the command for the coordinator with the given index. */
     public JavaProcess.Command coordinator(int index) {
-        StackPorts ports = plan.ports();
-        String node = node(index);
-        int port = ports.coordinators().get(index);
-        return command(
-                node,
-                COORDINATOR,
-                port,
-                List.of(
-                        "--concordat.node-id=" + node,
-                        "--concordat.url=" + url(node, port),
-                        "--concordat.raft.address=" + raftAddress(index),
-                        "--concordat.raft.members=" + members(),
-                        "--concordat.data-dir=" + data.resolve(node)));
+        return coordinator(index, node(index), plan.ports().raft().get(index));
+    }
+
+    /** Returns the command for a node with its own id and Raft port, in the place of the one with the given index. */
+    public JavaProcess.Command coordinator(int index, String id, int raftPort) {
+        CoordinatorNode node =
+                nodeAt(index, id, raftPort).withMembers(members()).withOwnUrl();
+        return command(id, node(index), COORDINATOR, node.url(), node.arguments());
     }
 
     /** Returns the command for the named bank. */
@@ -97,6 +93,7 @@ public final class Commands {
     private JavaProcess.Command service(
             String name, String jar, int port, Database database, List<String> extraArguments) {
         List<String> arguments = new ArrayList<>(List.of(
+                "--server.port=" + port,
                 "--concordat.participant.name=" + name,
                 "--concordat.participant.url=" + url(name, port),
                 "--concordat.coordinator.urls=" + coordinatorUrls(),
@@ -107,7 +104,7 @@ public final class Commands {
             arguments.add("--spring.profiles.include=mariadb");
         }
         arguments.addAll(extraArguments);
-        return command(name, jar, port, arguments);
+        return command(name, name, jar, url(name, port), arguments);
     }
 
     static boolean isMariaDb(Database database) {
@@ -122,40 +119,39 @@ public final class Commands {
         return file;
     }
 
-    private JavaProcess.Command command(String name, String jar, int port, List<String> extraArguments) {
-        List<String> arguments = new ArrayList<>(extraArguments);
-        arguments.add("--server.port=" + port);
-        arguments.add("--server.address=" + plan.siteOf(name).address());
-        List<String> extra = plan.extraFor(name);
+    /** Applies the site and the arguments that the plan has for {@code slot}. */
+    private JavaProcess.Command command(String name, String slot, String jar, URI url, List<String> defaults) {
+        List<String> arguments = new ArrayList<>(defaults);
+        arguments.add("--server.address=" + plan.siteOf(slot).address());
+        List<String> extra = plan.extraFor(slot);
         arguments.removeIf(
                 argument -> extra.stream().anyMatch(other -> key(other).equals(key(argument))));
         arguments.addAll(extra);
         UnpackedJar unpacked = layout.apply(requireBuilt(plan.repository(), jar));
         List<String> options = new ArrayList<>(UnpackedJar.SMALL_JVM_OPTIONS);
         options.addAll(unpacked.options());
-        return new JavaProcess.Command(
-                name, plan.siteOf(name).prefix(), unpacked.jar(), options, arguments, URI.create(url(name, port)));
+        return new JavaProcess.Command(name, plan.siteOf(slot).prefix(), unpacked.jar(), options, arguments, url);
     }
 
-    private String members() {
-        return IntStream.range(0, plan.ports().raft().size())
-                .mapToObj(index -> node(index) + "=" + raftAddress(index))
-                .collect(Collectors.joining(","));
+    private List<CoordinatorNode> members() {
+        List<Integer> raft = plan.ports().raft();
+        return IntStream.range(0, raft.size())
+                .mapToObj(index -> nodeAt(index, node(index), raft.get(index)))
+                .toList();
+    }
+
+    private CoordinatorNode nodeAt(int index, String id, int raftPort) {
+        String slot = node(index);
+        URI url = url(slot, plan.ports().coordinators().get(index));
+        return CoordinatorNode.at(id, url, plan.siteOf(slot).address() + ":" + raftPort, data.resolve(slot));
     }
 
     private String coordinatorUrls() {
-        List<Integer> ports = plan.ports().coordinators();
-        return IntStream.range(0, ports.size())
-                .mapToObj(index -> url(node(index), ports.get(index)))
-                .collect(Collectors.joining(","));
+        return members().stream().map(member -> member.url().toString()).collect(Collectors.joining(","));
     }
 
-    private String raftAddress(int index) {
-        return plan.siteOf(node(index)).address() + ":" + plan.ports().raft().get(index);
-    }
-
-    private String url(String process, int port) {
-        return "http://" + plan.siteOf(process).address() + ":" + port;
+    private URI url(String process, int port) {
+        return URI.create("http://" + plan.siteOf(process).address() + ":" + port);
     }
 
     private static String key(String argument) {

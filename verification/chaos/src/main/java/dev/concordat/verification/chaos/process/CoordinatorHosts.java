@@ -5,8 +5,6 @@ import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,9 +14,6 @@ import java.util.TreeMap;
  * of a removed node is never reused. Thread-safe.
  */
 public final class CoordinatorHosts {
-
-    private static final String NODE_ID = "--concordat.node-id=";
-    private static final String RAFT_ADDRESS = "--concordat.raft.address=";
 
     private final Commands commands;
     private final Network network;
@@ -70,16 +65,9 @@ public final class CoordinatorHosts {
     }
 
     private JavaProcess process(String slot, String name, int raftPort) {
-        JavaProcess.Command first = commands.coordinator(Sites.COORDINATORS.indexOf(slot));
+        JavaProcess.Command command = commands.coordinator(Sites.COORDINATORS.indexOf(slot), name, raftPort);
         String raftAddress = network.host(slot).address() + ":" + raftPort;
-        List<String> arguments = new ArrayList<>(first.arguments());
-        arguments.removeIf(argument -> argument.startsWith(NODE_ID) || argument.startsWith(RAFT_ADDRESS));
-        arguments.add(NODE_ID + name);
-        arguments.add(RAFT_ADDRESS + raftAddress);
-        identities.put(slot, new Identity(name, raftAddress, first.url().toString()));
-        return new JavaProcess(
-                new JavaProcess.Command(name, first.prefix(), first.jar(), first.options(), arguments, first.url()),
-                logs.resolve(name + ".log"),
-                reaper);
+        identities.put(slot, new Identity(name, raftAddress, command.url().toString()));
+        return new JavaProcess(command, logs.resolve(name + ".log"), reaper);
     }
 }
