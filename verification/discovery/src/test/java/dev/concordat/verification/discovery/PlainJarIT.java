@@ -7,6 +7,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.CoordinatorLauncher;
 import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
@@ -16,8 +17,6 @@ import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,12 +51,11 @@ class PlainJarIT {
                 -1,
                 Map.of("clientPortAddress", "127.0.0.1", "admin.enableServer", "false"),
                 "127.0.0.1");
+        Http http = new Http(Workspace.LIMIT, TlsIdentity.anonymousSslContext(ca));
         try (TestingServer zooKeeper = new TestingServer(loopback, true);
                 CuratorFramework registry =
                         CuratorFrameworkFactory.newClient(zooKeeper.getConnectString(), new RetryOneTime(100));
-                HttpClient http = HttpClient.newBuilder()
-                        .sslContext(TlsIdentity.anonymousSslContext(ca))
-                        .build();
+                HttpClient connections = http.client();
                 ProcessReaper reaper = ProcessReaper.start(Files.createDirectory(directory.resolve("node")))) {
             registry.start();
             JavaProcess node = CoordinatorLauncher.small(CoordinatorLauncher.builtJar())
@@ -67,16 +65,11 @@ class PlainJarIT {
             ConditionFactory wait =
                     await().atMost(Workspace.LIMIT).ignoreExceptions().failFast(() -> !node.isAlive());
 
-            for (HttpRequest.Builder request : List.of(
-                    HttpRequest.newBuilder(url.resolve("/v1/transactions/" + id + "/abort"))
-                            .header("Content-Type", "application/json")
-                            .POST(HttpRequest.BodyPublishers.ofString("{}")),
-                    HttpRequest.newBuilder(url.resolve("/v1/history/" + id)),
-                    HttpRequest.newBuilder(url.resolve("/v3/api-docs")),
-                    HttpRequest.newBuilder(url.resolve("/actuator/prometheus")))) {
-                wait.until(
-                        () -> http.send(request.build(), HttpResponse.BodyHandlers.discarding()),
-                        response -> response.statusCode() == 200);
+            wait.until(
+                    () -> http.sendJson("POST", url.resolve("/v1/transactions/" + id + "/abort"), "{}"),
+                    response -> response.statusCode() == 200);
+            for (String path : List.of("/v1/history/" + id, "/v3/api-docs", "/actuator/prometheus")) {
+                wait.until(() -> http.get(url.resolve(path)), response -> response.statusCode() == 200);
             }
             wait.untilAsserted(() -> assertThat(registry.getChildren().forPath("/services/concordat"))
                     .hasSize(1));

@@ -2,11 +2,11 @@ package dev.concordat.verification.e2e;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -28,10 +28,7 @@ final class FaultProxy implements AutoCloseable {
             Set.of("connection", "content-length", "expect", "host", "transfer-encoding", "upgrade", "http2-settings");
 
     private final HttpServer server;
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(1))
-            .build();
+    private final Http http = new Http(Duration.ofSeconds(60), Duration.ofSeconds(1));
     private final URI target;
     private final List<Trap> traps = new CopyOnWriteArrayList<>();
     private final List<String> seen = new CopyOnWriteArrayList<>();
@@ -113,7 +110,6 @@ final class FaultProxy implements AutoCloseable {
 
     private HttpResponse<byte[]> forward(HttpExchange exchange, byte[] body) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(target.resolve(exchange.getRequestURI()))
-                .timeout(Duration.ofSeconds(60))
                 .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
         for (Map.Entry<String, List<String>> header :
                 exchange.getRequestHeaders().entrySet()) {
@@ -121,7 +117,7 @@ final class FaultProxy implements AutoCloseable {
                 header.getValue().forEach(value -> request.header(header.getKey(), value));
             }
         }
-        return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
     }
 
     private static void copy(HttpExchange exchange, String name, List<String> values) {

@@ -40,8 +40,7 @@ final class BankWorkload implements Workload {
     BankWorkload(Deployment deployment) {
         this.deployment = deployment;
         this.stack = deployment.stack();
-        this.client = new TransferClient(
-                Requests.HTTP.client(), stack.transfer().url().resolve("/transfers"));
+        this.client = new TransferClient(stack.transfer().url());
     }
 
     @Override

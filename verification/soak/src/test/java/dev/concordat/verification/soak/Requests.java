@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Sends requests, and throws unless the status is 2xx. Thread-safe. */
 final class Requests {
 
-    static final Http HTTP = new Http(Duration.ofSeconds(30));
+    private static final Http HTTP = new Http(Duration.ofSeconds(30));
 
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -1,12 +1,12 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,10 +22,7 @@ public final class DirectTransfers {
     private static final Duration DECISION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2))
-            .build();
+    private final Http http = new Http(Duration.ofSeconds(20), Duration.ofSeconds(2));
     private final List<URI> coordinators;
     private final List<URI> banks;
     private final Set<String> committed = ConcurrentHashMap.newKeySet();
@@ -57,10 +54,10 @@ public final class DirectTransfers {
         String transaction = begun.text("transaction");
         int amount = random.nextInt(1, 200) * (random.nextBoolean() ? 1 : -1);
         for (URI bank : banks) {
-            HttpRequest.Builder entry = post(
+            Response posted = post(
+                    http.withHeaders(Map.of("Concordat-Transaction", begun.text("context"))),
                     bank.resolve("/accounts/" + random.nextInt(1, Load.ACCOUNTS + 1) + "/entries"),
                     "{\"amount\":\"" + amount + ".00\"}");
-            Response posted = exchange(entry.header("Concordat-Transaction", begun.text("context")));
             if (posted.status() != 204) {
                 atCoordinators("/" + transaction + "/abort", "{}");
                 return posted.text("type").endsWith(":insufficient-funds")
@@ -88,7 +85,7 @@ public final class DirectTransfers {
         long deadline = System.nanoTime() + DECISION_TIMEOUT.toNanos();
         for (int attempt = 0; ; attempt++) {
             URI node = coordinators.get(attempt % coordinators.size());
-            Response response = exchange(post(node.resolve("/v1/transactions" + path), body));
+            Response response = post(http, node.resolve("/v1/transactions" + path), body);
             if ((response.status() > 0 && response.status() < 500) || System.nanoTime() > deadline) {
                 return response;
             }
@@ -96,16 +93,9 @@ public final class DirectTransfers {
         }
     }
 
-    private static HttpRequest.Builder post(URI url, String body) {
-        return HttpRequest.newBuilder(url)
-                .timeout(Duration.ofSeconds(20))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-    }
-
-    private Response exchange(HttpRequest.Builder request) {
+    private static Response post(Http client, URI url, String body) {
         try {
-            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = client.sendJson("POST", url, body);
             return new Response(response.statusCode(), JsonMapper.shared().readTree(response.body()));
         } catch (IOException e) {
             return new Response(0, MissingNode.getInstance());

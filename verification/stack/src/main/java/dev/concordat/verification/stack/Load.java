@@ -1,7 +1,6 @@
 package dev.concordat.verification.stack;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Random;
 import java.util.UUID;
@@ -37,11 +36,7 @@ public final class Load {
     /** Creates a load that makes some of its transfers directly at the banks. */
     public Load(URI transferService, long seed, @Nullable DirectTransfers direct) {
         this.direct = direct;
-        HttpClient http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2))
-                .build();
-        this.client = new TransferClient(http, transferService.resolve("/transfers"));
+        this.client = new TransferClient(transferService);
         this.seed = seed;
     }
 

@@ -1,9 +1,9 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,14 +17,13 @@ import tools.jackson.databind.json.JsonMapper;
 public final class TotalReads {
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final HttpRequest request;
+    private final URI total;
     private final LongAdder right = new LongAdder();
     private final LongAdder wrong = new LongAdder();
     private final LongAdder failed = new LongAdder();
 
     private TotalReads(URI total) {
-        this.request =
-                HttpRequest.newBuilder(total).timeout(Duration.ofSeconds(20)).build();
+        this.total = total;
     }
 
     /** Returns reads from a snapshot, of which none may be wrong. */
@@ -60,8 +59,8 @@ public final class TotalReads {
     }
 
     private void readWhile(BooleanSupplier running, Duration pause) {
-        try (HttpClient http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        Http http = new Http(Duration.ofSeconds(20));
+        try (HttpClient connections = http.client()) {
             while (running.getAsBoolean()) {
                 Optional<Boolean> conserved = read(http);
                 conserved.map(equal -> equal ? right : wrong).orElse(failed).increment();
@@ -72,9 +71,9 @@ public final class TotalReads {
         }
     }
 
-    private Optional<Boolean> read(HttpClient http) throws InterruptedException {
+    private Optional<Boolean> read(Http http) throws InterruptedException {
         try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.get(total);
             return response.statusCode() == 200
                     ? Optional.of(
                             JSON.readTree(response.body()).required("conserved").asBoolean())

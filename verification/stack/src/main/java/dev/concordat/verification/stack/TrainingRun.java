@@ -8,7 +8,6 @@ import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,8 +126,7 @@ final class TrainingRun {
      * waits for a lock.
      */
     private static void transfer(JavaProcess service) {
-        TransferClient client =
-                new TransferClient(HttpClient.newHttpClient(), service.url().resolve("/transfers"));
+        TransferClient client = new TransferClient(service.url());
         String run = UUID.randomUUID().toString();
         AtomicInteger next = new AtomicInteger();
         long done = IntStream.range(0, TRANSFERS)

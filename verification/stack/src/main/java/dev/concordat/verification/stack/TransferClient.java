@@ -1,11 +1,11 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -13,25 +13,19 @@ import tools.jackson.databind.json.JsonMapper;
 public final class TransferClient {
 
     private final JsonMapper json = new JsonMapper();
-    private final HttpClient http;
+    private final Http http = new Http(Duration.ofSeconds(20), Duration.ofSeconds(2));
     private final URI transfers;
 
-    /** Creates a client for the given URL of the transfers collection. */
-    public TransferClient(HttpClient http, URI transfers) {
-        this.http = http;
-        this.transfers = transfers;
+    /** Creates a client for the transfer service with this base URL. */
+    public TransferClient(URI transferService) {
+        this.transfers = transferService.resolve("/transfers");
     }
 
     /** Sends one attempt. All attempts of a transfer must use the same key. */
     public TransferReply send(String body, String key) {
-        HttpRequest request = HttpRequest.newBuilder(transfers)
-                .timeout(Duration.ofSeconds(20))
-                .header("Content-Type", "application/json")
-                .header("Idempotency-Key", key)
-                .POST(HttpRequest.BodyPublishers.ofString(body))
-                .build();
         try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response =
+                    http.withHeaders(Map.of("Idempotency-Key", key)).sendJson("POST", transfers, body);
             return classify(response.statusCode(), json.readTree(response.body()));
         } catch (IOException e) {
             return new TransferReply.Unsettled(e.toString());

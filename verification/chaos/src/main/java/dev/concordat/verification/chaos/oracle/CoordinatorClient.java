@@ -1,9 +1,8 @@
 package dev.concordat.verification.chaos.oracle;
 
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -25,17 +24,13 @@ public final class CoordinatorClient {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final JsonMapper json = new JsonMapper();
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2))
-            .build();
+    private final Http http;
     private final Map<String, URI> nodes;
-    private final String token;
     private final History history;
 
     public CoordinatorClient(Map<String, URI> nodes, String token, History history) {
         this.nodes = new TreeMap<>(nodes);
-        this.token = token;
+        this.http = new Http(REQUEST_TIMEOUT, Duration.ofSeconds(2)).withToken(token);
         this.history = history;
     }
 
@@ -86,13 +81,18 @@ public final class CoordinatorClient {
         return recordResponse(transaction, Operation.ENLIST, node, invoked, response);
     }
 
-    /** Requests the commit. {@code headers} are further names and values, in turns. */
-    public ObservedResult commit(String client, String node, String transaction, String body, String... headers) {
+    public ObservedResult commit(String client, String node, String transaction, String body) {
+        return commit(client, node, transaction, body, Map.of());
+    }
+
+    /** Requests the commit with further headers. */
+    public ObservedResult commit(
+            String client, String node, String transaction, String body, Map<String, String> headers) {
         return decide(client, node, transaction, Operation.COMMIT, body, headers);
     }
 
     public ObservedResult abort(String client, String node, String transaction, String body) {
-        return decide(client, node, transaction, Operation.ABORT, body);
+        return decide(client, node, transaction, Operation.ABORT, body, Map.of());
     }
 
     public ObservedResult get(String client, String node, String transaction) {
@@ -129,18 +129,24 @@ public final class CoordinatorClient {
 
     /** Returns the leader as reported by the node, or null. */
     public @Nullable String leaderReportedBy(String node) {
-        JsonNode leader =
-                send(node, "GET", "/v1/cluster", "", STATUS_TIMEOUT).body().path("leader");
+        JsonNode leader = send(http.withTimeout(STATUS_TIMEOUT), node, "GET", "/v1/cluster", "")
+                .body()
+                .path("leader");
         return leader.isString() ? leader.stringValue() : null;
     }
 
     private ObservedResult decide(
-            String client, String node, String transaction, Operation operation, String body, String... headers) {
+            String client,
+            String node,
+            String transaction,
+            Operation operation,
+            String body,
+            Map<String, String> headers) {
         history.invoke(client, transaction, operation.name(), node);
         long invoked = history.now();
         String verb = operation == Operation.COMMIT ? "/commit" : "/abort";
         Response response =
-                send(node, "POST", "/v1/transactions/" + transaction + verb, body, REQUEST_TIMEOUT, headers);
+                send(http.withHeaders(headers), node, "POST", "/v1/transactions/" + transaction + verb, body);
         return recordResponse(transaction, operation, node, invoked, response);
     }
 
@@ -177,25 +183,13 @@ public final class CoordinatorClient {
     }
 
     private Response send(String node, String method, String path, String body) {
-        return send(node, method, path, body, REQUEST_TIMEOUT);
+        return send(http, node, method, path, body);
     }
 
-    private Response send(String node, String method, String path, String body, Duration timeout, String... headers) {
+    private Response send(Http sender, String node, String method, String path, String body) {
         URI base = nodes.getOrDefault(node, URI.create("http://" + node));
-        HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path))
-                .timeout(timeout)
-                .header("Authorization", "Bearer " + token)
-                .header("Content-Type", "application/json")
-                .method(
-                        method,
-                        body.isEmpty()
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body));
-        if (headers.length > 0) {
-            request.headers(headers);
-        }
         try {
-            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = sender.sendJson(method, base.resolve(path), body);
             return new Response(response.statusCode(), json.readTree(response.body()), "");
         } catch (IOException | JacksonException e) {
             return new Response(0, json.createObjectNode(), e.toString());

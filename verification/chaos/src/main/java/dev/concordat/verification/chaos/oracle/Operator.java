@@ -1,9 +1,8 @@
 package dev.concordat.verification.chaos.oracle;
 
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -15,14 +14,10 @@ public final class Operator {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
     private static final long RETRY_MILLIS = 1_000;
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2))
-            .build();
-    private final String token;
+    private final Http http;
 
     public Operator(String token) {
-        this.token = token;
+        this.http = new Http(ATTEMPT_TIMEOUT, Duration.ofSeconds(2)).withToken(token);
     }
 
     /**
@@ -51,9 +46,8 @@ public final class Operator {
         String last = "not asked";
         for (int i = 0; System.nanoTime() < deadline; i++) {
             try {
-                HttpResponse<String> response = http.send(
-                        request(method, others.get(i % others.size()), node, body),
-                        HttpResponse.BodyHandlers.ofString());
+                HttpResponse<String> response = http.sendJson(
+                        method, others.get(i % others.size()).resolve("/v1/cluster/members/" + node), body);
                 if (response.statusCode() / 100 == 2) {
                     return;
                 }
@@ -67,18 +61,5 @@ public final class Operator {
             Sleep.millis(RETRY_MILLIS);
         }
         throw new IllegalStateException("%s of member %s was not done: %s".formatted(method, node, last));
-    }
-
-    private HttpRequest request(String method, URI base, String node, String body) {
-        return HttpRequest.newBuilder(base.resolve("/v1/cluster/members/" + node))
-                .timeout(ATTEMPT_TIMEOUT)
-                .header("Authorization", "Bearer " + token)
-                .header("Content-Type", "application/json")
-                .method(
-                        method,
-                        body.isEmpty()
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body))
-                .build();
     }
 }

@@ -5,7 +5,6 @@ import dev.concordat.verification.stack.TransferClient;
 import dev.concordat.verification.stack.TransferReply;
 import java.math.BigDecimal;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +49,7 @@ public final class TransferLoad {
     private record Accepted(String body, String transaction) {}
 
     public TransferLoad(URI transferService, History history, Availability availability) {
-        HttpClient http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2))
-                .build();
-        this.client = new TransferClient(http, transferService.resolve("/transfers"));
+        this.client = new TransferClient(transferService);
         this.history = history;
         this.availability = availability;
     }

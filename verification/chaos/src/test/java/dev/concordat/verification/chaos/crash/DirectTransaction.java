@@ -7,12 +7,12 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.http.HttpClient;
+import java.net.URI;
 import java.net.http.HttpHeaders;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,12 +35,12 @@ final class DirectTransaction {
 
     private final String id;
     private final PrepareMode mode;
-    private final HttpClient http;
+    private final Http http;
     private final Map<String, Branch> branches = new LinkedHashMap<>();
     private final Map<BranchId, Long> receipts = new LinkedHashMap<>();
     private final List<Entry> entries = new ArrayList<>();
 
-    DirectTransaction(String id, PrepareMode mode, HttpClient http) {
+    DirectTransaction(String id, PrepareMode mode, Http http) {
         this.id = id;
         this.mode = mode;
         this.http = http;
@@ -97,16 +97,12 @@ final class DirectTransaction {
         }
     }
 
-    private Optional<HttpResponse<Void>> send(JavaProcess bank, Entry entry) {
-        HttpRequest request = HttpRequest.newBuilder(bank.url().resolve("/accounts/" + entry.account() + "/entries"))
-                .timeout(Duration.ofSeconds(20))
-                .header("Content-Type", "application/json")
-                .header("Concordat-Transaction", header(entry.call()))
-                .POST(HttpRequest.BodyPublishers.ofString(
-                        "{\"amount\":\"" + BigDecimal.valueOf(entry.cents(), 2) + "\"}"))
-                .build();
+    private Optional<HttpResponse<String>> send(JavaProcess bank, Entry entry) {
+        URI url = bank.url().resolve("/accounts/" + entry.account() + "/entries");
+        String body = "{\"amount\":\"" + BigDecimal.valueOf(entry.cents(), 2) + "\"}";
         try {
-            return Optional.of(http.send(request, HttpResponse.BodyHandlers.discarding()));
+            return Optional.of(http.withHeaders(Map.of("Concordat-Transaction", header(entry.call())))
+                    .sendJson("POST", url, body));
         } catch (IOException e) {
             return Optional.empty();
         } catch (InterruptedException e) {
@@ -134,7 +130,7 @@ final class DirectTransaction {
                                         .collect(Collectors.joining(" ")));
     }
 
-    private synchronized Result accept(Entry entry, HttpResponse<Void> response) {
+    private synchronized Result accept(Entry entry, HttpResponse<String> response) {
         HttpHeaders headers = response.headers();
         List<BranchesHeader.Entry> listed = BranchesHeader.parse(
                         headers.firstValue(BranchesHeader.NAME).orElse(""))
@@ -154,7 +150,7 @@ final class DirectTransaction {
         return Result.ACCEPTED;
     }
 
-    private static boolean isSuccess(HttpResponse<Void> response) {
+    private static boolean isSuccess(HttpResponse<String> response) {
         return response.statusCode() / 100 == 2;
     }
 

@@ -1,10 +1,9 @@
 package dev.concordat.verification.chaos.crash;
 
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +26,9 @@ final class FloodingClient {
 
     /** Begins the transactions and returns the number of responses per status code, where 0 means no response. */
     Map<Integer, Integer> begin(int times, Duration timeout) {
+        Http http = new Http(TIMEOUT, Duration.ofSeconds(2));
         // Resources close in reverse order, so the callers finish before their connections close.
-        try (HttpClient http = HttpClient.newBuilder()
-                        .connectTimeout(Duration.ofSeconds(2))
-                        .build();
+        try (HttpClient connections = http.client();
                 ExecutorService callers = Executors.newFixedThreadPool(CONCURRENCY)) {
             for (int i = 0; i < times; i++) {
                 URI node = nodes.get(i % nodes.size());
@@ -44,14 +42,10 @@ final class FloodingClient {
         responses.merge(response, 1, Integer::sum);
     }
 
-    private static int begin(HttpClient http, URI node, Duration timeout) {
-        HttpRequest request = HttpRequest.newBuilder(node.resolve("/v1/transactions"))
-                .timeout(TIMEOUT)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"timeout\":\"" + timeout + "\"}"))
-                .build();
+    private static int begin(Http http, URI node, Duration timeout) {
         try {
-            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+            return http.sendJson("POST", node.resolve("/v1/transactions"), "{\"timeout\":\"" + timeout + "\"}")
+                    .statusCode();
         } catch (IOException e) {
             return 0;
         } catch (InterruptedException e) {

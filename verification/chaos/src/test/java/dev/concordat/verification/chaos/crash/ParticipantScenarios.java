@@ -10,7 +10,6 @@ import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.TransferClient;
 import dev.concordat.verification.support.JavaProcess;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +88,7 @@ final class ParticipantScenarios {
         JavaProcess initiator =
                 crashFixture.stack().startTransferInstance(List.of("--concordat.single-transaction=false"));
         try {
-            TransferClient client = new TransferClient(
-                    HttpClient.newHttpClient(), initiator.url().resolve("/transfers"));
+            TransferClient client = new TransferClient(initiator.url());
             String request = RetryingInitiator.transferRequest(crashFixture.nextAccount());
             crashTrigger.arm(CrashPoint.P4_PREPARED_AND_NOT_VOTED.name(), Action.HOLD);
             var unused = ScenarioSteps.async(

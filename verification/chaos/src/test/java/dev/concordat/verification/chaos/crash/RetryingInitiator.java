@@ -11,11 +11,12 @@ import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.TransferClient;
 import dev.concordat.verification.stack.TransferReply;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
-import java.net.http.HttpClient;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -32,8 +33,7 @@ final class RetryingInitiator {
     private static final String ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
     private final SecureRandom random = new SecureRandom();
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+    private final Http http = new Http(Duration.ofSeconds(20), Duration.ofSeconds(2));
     private final CoordinatorClient coordinators;
     private final Stack stack;
     private final TransferClient transfers;
@@ -43,7 +43,7 @@ final class RetryingInitiator {
         this.coordinators = coordinators;
         this.stack = stack;
         this.audit = audit;
-        this.transfers = new TransferClient(http, stack.transfer().url().resolve("/transfers"));
+        this.transfers = new TransferClient(stack.transfer().url());
     }
 
     /**
@@ -98,7 +98,11 @@ final class RetryingInitiator {
                         transaction,
                         node,
                         next -> coordinators.commit(
-                                NAME, next, transaction.id(), body, ReceiptsHeader.NAME, transaction.receipts()))
+                                NAME,
+                                next,
+                                transaction.id(),
+                                body,
+                                Map.of(ReceiptsHeader.NAME, transaction.receipts())))
                 .orElseGet(() -> abort(transaction, node));
     }
 

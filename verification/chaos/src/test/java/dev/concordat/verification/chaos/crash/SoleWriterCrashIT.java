@@ -11,6 +11,7 @@ import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LauncherJar;
 import dev.concordat.verification.support.Ports;
@@ -18,9 +19,6 @@ import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +48,7 @@ class SoleWriterCrashIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final Http http = new Http(LIMIT);
     private final Path directory = Files.createTempDirectory("concordat-crash-");
     private final ProcessReaper reaper = ProcessReaper.start(directory);
     private final CrashTrigger trigger = new CrashTrigger(directory.resolve("trigger"));
@@ -143,18 +141,14 @@ class SoleWriterCrashIT {
 
     private Call call(JavaProcess service) throws InterruptedException {
         String mark = UUID.randomUUID().toString();
-        HttpRequest request = HttpRequest.newBuilder(service.url().resolve("/write?" + mark))
-                .timeout(LIMIT)
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
-        Call call = new Call(mark, send(request));
+        Call call = new Call(mark, send("POST", service.url().resolve("/write?" + mark)));
         await().atMost(LIMIT).until(() -> trigger.wasReached() || isIdle());
         return call;
     }
 
-    private String send(HttpRequest request) throws InterruptedException {
+    private String send(String method, URI url) throws InterruptedException {
         try {
-            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+            return http.send(method, url).body();
         } catch (IOException died) {
             return "unknown";
         }
@@ -171,7 +165,7 @@ class SoleWriterCrashIT {
 
     private boolean isIdle() throws InterruptedException {
         URI unfinished = node.url().resolve("/v1/transactions?status=committing");
-        return send(HttpRequest.newBuilder(unfinished).timeout(LIMIT).build()).contains("\"items\":[]")
+        return send("GET", unfinished).contains("\"items\":[]")
                 && new Leftovers(List.of(stack.postgres().admin()), List.of())
                         .find()
                         .isEmpty();
