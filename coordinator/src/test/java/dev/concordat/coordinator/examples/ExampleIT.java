@@ -8,11 +8,15 @@ import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.verification.support.CoordinatorLauncher;
+import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.Http;
+import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -47,8 +51,8 @@ class ExampleIT {
     private Path directory;
 
     private final List<Process> started = new ArrayList<>();
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(TIMEOUT);
+    private final ProcessReaper reaper = ProcessReaper.start();
     private String coordinator = "";
     private String north = "";
     private String south = "";
@@ -59,19 +63,14 @@ class ExampleIT {
         assumeTrue(
                 Stream.of("python3", "curl", "bash", "openssl").allMatch(ExampleIT::isInstalled),
                 "needs python3, curl, bash and openssl");
-        int port = Ports.free();
-        coordinator = "http://127.0.0.1:" + port;
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(UnpackedJar.of(ROOT.resolve("coordinator/target/concordat-coordinator.jar"))
-                .arguments());
-        command.addAll(List.of(
-                "--server.port=" + port,
-                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.data-dir=" + directory.resolve("data")));
-        launch("coordinator", command);
-        await().atMost(TIMEOUT).until(() -> status(coordinator + "/actuator/health/readiness") == 200);
+        JavaProcess node = CoordinatorLauncher.small(
+                        UnpackedJar.of(ROOT.resolve("coordinator/target/concordat-coordinator.jar")))
+                .start(
+                        CoordinatorNode.single("coordinator", directory.resolve("data")),
+                        directory.resolve("coordinator.log"),
+                        reaper);
+        coordinator = node.url().toString();
+        await().atMost(TIMEOUT).until(node::isReady);
         north = participant("north");
         south = participant("south");
         await().atMost(TIMEOUT)
@@ -92,6 +91,7 @@ class ExampleIT {
 
     @AfterAll
     void stop() throws InterruptedException {
+        reaper.close();
         for (Process process : started) {
             process.destroy();
             if (!process.waitFor(10, TimeUnit.SECONDS)) {
@@ -212,10 +212,9 @@ class ExampleIT {
 
     /** Sends the body in chunks, as Spring's clients do. */
     private HttpResponse<String> post(String url, String body, String header, String value) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
                 .headers("Content-Type", "application/json", header, value)
-                .POST(HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofString(body)))
-                .build();
+                .POST(HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofString(body)));
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
@@ -262,18 +261,8 @@ class ExampleIT {
         return started.getLast();
     }
 
-    private int status(String url) throws InterruptedException {
-        try {
-            return http.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.discarding())
-                    .statusCode();
-        } catch (IOException e) {
-            return 0; // not listening yet
-        }
-    }
-
     private String get(String url) throws IOException, InterruptedException {
-        return http.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+        return http.get(URI.create(url)).body();
     }
 
     private static boolean isInstalled(String program) {

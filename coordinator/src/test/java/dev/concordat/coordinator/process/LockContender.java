@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.process.LockHistory.Span;
 import dev.concordat.protocol.ProblemType;
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Random;
@@ -28,7 +26,7 @@ final class LockContender {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Pattern HOLDER = Pattern.compile("is held by (?:'([^']+)'|transaction (\\w+))");
 
-    private final HttpClient http;
+    private final Http http;
     private final String url;
     private final LockHistory history;
     private final Random random;
@@ -40,7 +38,7 @@ final class LockContender {
         }
     }
 
-    LockContender(HttpClient http, String url, LockHistory history, long seed) {
+    LockContender(Http http, String url, LockHistory history, long seed) {
         this.http = http;
         this.url = url;
         this.history = history;
@@ -121,13 +119,8 @@ final class LockContender {
     }
 
     private Response call(String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
-                .timeout(Duration.ofSeconds(10))
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
         long from = System.currentTimeMillis();
-        HttpResponse<String> sent = http.send(request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> sent = http.sendJson(method, URI.create(url + path), body);
         Response response =
                 new Response(sent.statusCode(), JSON.readTree(sent.body()), new Span(from, System.currentTimeMillis()));
         assertThat(response.status()).as(sent.body()).isIn(200, 204, 404, 409, 503, 504);

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.verification.support.Http;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +40,8 @@ class LockHistoryIT {
     @Test
     void lockHistoryIsLinearizableUnderLeaderFaults(@TempDir Path directory) throws Exception {
         List<Future<?>> clients = new ArrayList<>();
-        try (HttpClient http = HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .build();
+        Http http = new Http(Duration.ofSeconds(10));
+        try (HttpClient connections = http.client();
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
                 ProcessCluster nodes = new ProcessCluster(directory)) {
             RaftNetwork network = nodes.network();

@@ -7,9 +7,6 @@ import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,16 +158,11 @@ class BackupRestoreTest {
     }
 
     private static void download(RunningNode node, Path to) throws IOException, InterruptedException {
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<Path> response = client.send(
-                    HttpRequest.newBuilder(URI.create(node.base() + "/v1/cluster/backup"))
-                            .build(),
-                    HttpResponse.BodyHandlers.ofFile(to));
-            assertThat(response.statusCode()).isEqualTo(200);
-            assertThat(response.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
-            assertThat(response.headers().firstValue("Content-Disposition").orElse(""))
-                    .matches("attachment; filename=\"concordat-concordat-[0-9T]+Z\\.backup\"");
-        }
+        HttpResponse<Path> response = node.downloadBackup(to);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
+        assertThat(response.headers().firstValue("Content-Disposition").orElse(""))
+                .matches("attachment; filename=\"concordat-concordat-[0-9T]+Z\\.backup\"");
     }
 
     private static Response takeLock(RunningNode node, String name) {

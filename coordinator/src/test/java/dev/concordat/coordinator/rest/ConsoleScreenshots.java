@@ -7,6 +7,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.concordat.coordinator.rest.ConsoleBrowser.View;
+import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,12 +63,11 @@ class ConsoleScreenshots {
 
     @Test
     void generatesScreenshots() throws IOException, InterruptedException {
-        String members =
-                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d".formatted(Ports.free(), Ports.free(), Ports.free());
+        List<CoordinatorNode> members = CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory);
         try (ConsoleBrowser browser = ConsoleBrowser.start();
-                RunningNode n1 = node("n1", members);
-                RunningNode n2 = node("n2", members);
-                RunningNode n3 = node("n3", members);
+                RunningNode n1 = RunningNode.startUnready(members.get(0));
+                RunningNode n2 = RunningNode.startUnready(members.get(1));
+                RunningNode n3 = RunningNode.startUnready(members.get(2));
                 FixedResultParticipant bank = new FixedResultParticipant("done", "");
                 FixedResultParticipant ledger = new FixedResultParticipant(
                         "hazard", "neither the prepared transaction nor its fence row is there")) {
@@ -99,11 +99,6 @@ class ConsoleScreenshots {
                 })
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private RunningNode node(String name, String members) {
-        return RunningNode.startUnready(
-                directory.resolve(name), "--concordat.node-id=" + name, "--concordat.raft.members=" + members);
     }
 
     private static void register(RunningNode node, String participant, String instance, String url, String ttl) {

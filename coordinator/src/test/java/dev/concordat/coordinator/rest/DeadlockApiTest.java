@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,14 +35,8 @@ class DeadlockApiTest {
 
     @BeforeAll
     static void start() {
-        List<String> members = Stream.of("n1", "n2", "n3")
-                .map(node -> node + "=127.0.0.1:" + Ports.free())
-                .toList();
-        nodes = Stream.of("n1", "n2", "n3")
-                .map(node -> RunningNode.startUnready(
-                        directory.resolve(node),
-                        "--concordat.node-id=" + node,
-                        "--concordat.raft.members=" + String.join(",", members)))
+        nodes = CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory).stream()
+                .map(RunningNode::startUnready)
                 .toList();
         nodes.forEach(node -> node.awaitReadiness(200));
         await().atMost(LIMIT)

@@ -5,13 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +55,7 @@ class LraClusterTest {
     }
 
     @Test
-    void followersServeRacingRequestsUnderALeaderWithoutTheApi() throws IOException {
+    void followersServeRacingRequestsUnderALeaderWithoutTheApi() {
         startCluster();
         RunningNode follower = nodes.getFirst();
         assertThat(nodes.getLast().get(API).status()).isEqualTo(404);
@@ -99,12 +97,7 @@ class LraClusterTest {
         RunningNode node = startNode("old");
         String lra = start(node, "");
         put(node, lra + "?TimeLimit=4000", service.url("a"));
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            client.send(
-                    HttpRequest.newBuilder(URI.create(node.base() + "/v1/cluster/backup"))
-                            .build(),
-                    HttpResponse.BodyHandlers.ofFile(backup));
-        }
+        node.downloadBackup(backup);
         nodes.removeLast().close();
         startNode("old");
         await().atMost(TIMEOUT).until(() -> service.requests().contains("PUT a/compensate"));
@@ -138,7 +131,7 @@ class LraClusterTest {
                 .startsWith("https://lra.example/lra-coordinator/");
         String hung = start(node, "");
         String other = start(node, "");
-        try (ServerSocket silent = listen()) {
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             put(node, hung, "http://127.0.0.1:" + silent.getLocalPort());
             put(node, hung, service.url("a"));
             put(node, other, service.url("b"));
@@ -177,21 +170,11 @@ class LraClusterTest {
     }
 
     /** Starts three nodes. The last is the leader, and lacks the LRA setting. */
-    private void startCluster() throws IOException {
-        String members;
-        try (ServerSocket a = listen();
-                ServerSocket b = listen();
-                ServerSocket c = listen()) {
-            members = "n0=127.0.0.1:%d,n1=127.0.0.1:%d,n2=127.0.0.1:%d"
-                    .formatted(a.getLocalPort(), b.getLocalPort(), c.getLocalPort());
-        }
+    private void startCluster() {
+        List<CoordinatorNode> members = CoordinatorNode.cluster(List.of("n0", "n1", "n2"), directory);
         for (int i = 0; i < 3; i++) {
             nodes.add(RunningNode.startUnready(
-                    directory.resolve("n" + i),
-                    "--concordat.lra.enabled=" + (i < 2),
-                    "--concordat.node-id=n" + i,
-                    "--concordat.raft.election-timeout=2s",
-                    "--concordat.raft.members=" + members));
+                    members.get(i).with("--concordat.lra.enabled=" + (i < 2), "--concordat.raft.election-timeout=2s")));
         }
         nodes.forEach(LraClusterTest::awaitLevel);
         await().atMost(TIMEOUT).untilAsserted(() -> {
@@ -212,10 +195,6 @@ class LraClusterTest {
 
     private static void awaitLevel(RunningNode node) {
         await().atMost(TIMEOUT).until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
-    }
-
-    private static ServerSocket listen() throws IOException {
-        return new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     }
 
     private static String start(RunningNode node, String query) {

@@ -6,10 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,15 +27,11 @@ class MembersApiTest {
 
     @Test
     void aNodeJoinsLeadsAndLeaves() throws IOException {
-        String address = "127.0.0.1:" + Ports.free();
-        String first = "127.0.0.1:" + Ports.free();
-        try (RunningNode n1 = RunningNode.start(
-                        directory.resolve("n1"), "--concordat.node-id=n1", "--concordat.raft.members=n1=" + first);
-                RunningNode n2 = RunningNode.startUnready(
-                        directory.resolve("n2"),
-                        "--concordat.node-id=n2",
-                        "--concordat.raft.members=n1=" + first,
-                        "--concordat.raft.address=" + address)) {
+        List<CoordinatorNode> members = CoordinatorNode.cluster(List.of("n1"), directory);
+        CoordinatorNode spare = CoordinatorNode.spare("n2", directory.resolve("n2"), members);
+        String address = spare.raftAddress();
+        try (RunningNode n1 = RunningNode.start(members.getFirst());
+                RunningNode n2 = RunningNode.startUnready(spare)) {
             Queue<Command.OfOperator> actions = n1.operatorActions();
             assertThat(n2.get("/actuator/health/readiness").status()).isEqualTo(503);
             assertThat(n2.get("/actuator/health/readiness").response().body()).doesNotContain("no leader");
@@ -53,7 +50,7 @@ class MembersApiTest {
             assertThat(promoted.status()).as(promoted.response().body()).isEqualTo(200);
             assertThat(n1.post("/v1/cluster/leader", "{\"node\":\"n2\"}").text("leader"))
                     .isEqualTo("n2");
-            assertThat(n2.put("/v1/cluster/members/n2", body(first, n2.base(), "voter"))
+            assertThat(n2.put("/v1/cluster/members/n2", body(members.getFirst().raftAddress(), n2.base(), "voter"))
                             .slug())
                     .isEqualTo("membership-conflict");
 

@@ -7,7 +7,7 @@ import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,7 +22,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,12 +42,8 @@ class PollApiTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        String members = IntStream.rangeClosed(1, 3)
-                .mapToObj(i -> "n" + i + "=127.0.0.1:" + Ports.free())
-                .collect(Collectors.joining(","));
-        for (int i = 1; i <= 3; i++) {
-            NODES.add(RunningNode.startUnready(
-                    directory.resolve("n" + i), "--concordat.node-id=n" + i, "--concordat.raft.members=" + members));
+        for (CoordinatorNode member : CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory)) {
+            NODES.add(RunningNode.startUnready(member));
         }
         await().atMost(TIMEOUT).until(() -> NODES.stream()
                 .allMatch(node -> node.log().applied().nodes().level() == FeatureLevels.supported()));

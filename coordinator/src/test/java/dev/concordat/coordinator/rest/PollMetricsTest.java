@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.protocol.PollRequest;
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,15 +24,13 @@ class PollMetricsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void recordsTheStatusAndTheWaitOfAPoll(boolean accessLog) {
-        try (RunningNode node = RunningNode.startUnready(
-                directory.resolve("data"),
-                "--concordat.node-id=n1",
-                "--concordat.raft.members=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
-                        .formatted(Ports.free(), Ports.free(), Ports.free()),
+        CoordinatorNode member =
+                CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory).getFirst();
+        try (RunningNode node = RunningNode.startUnready(member.with(
                 "--server.tomcat.accesslog.enabled=" + accessLog,
                 "--server.tomcat.accesslog.directory=" + directory,
                 "--server.tomcat.accesslog.rotate=false",
-                "--server.tomcat.accesslog.buffered=false")) {
+                "--server.tomcat.accesslog.buffered=false"))) {
             String poll = "{\"participant\":\"a\",\"channel\":\"c\",\"slot\":0,\"timeout\":\"PT1S\"}";
 
             assertThat(node.post(PollRequest.PATH, poll).status()).isEqualTo(503);

@@ -14,10 +14,11 @@ import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.WarmContexts;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A coordinator on a free port with its own log, which tests call over HTTP like any client. Its responses must match the API description. */
 final class RunningNode implements AutoCloseable {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final ApiSchemas SCHEMAS = ApiSchemas.checkedIn();
 
@@ -59,8 +61,7 @@ final class RunningNode implements AutoCloseable {
                     .collect(Collectors.joining(","));
 
     private final ConfigurableApplicationContext context;
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http http = new Http(TIMEOUT);
     private final Random random = new Random(4_711);
 
     private final AtomicInteger handled = new AtomicInteger();
@@ -81,17 +82,30 @@ final class RunningNode implements AutoCloseable {
         return node;
     }
 
+    static RunningNode start(CoordinatorNode member) {
+        RunningNode node = startUnready(member);
+        node.awaitReadiness(200);
+        return node;
+    }
+
     /** Starts a node that responds but may not be ready. */
     static RunningNode startUnready(Path directory, String... arguments) {
         return startUnready(0, directory, arguments);
     }
 
     static RunningNode startUnready(int port, Path directory, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(
-                "--server.port=" + port,
-                "--concordat.data-dir=" + directory,
-                "--spring.autoconfigure.exclude=" + STARTER));
+        List<String> all = new ArrayList<>(List.of("--server.port=" + port, "--concordat.data-dir=" + directory));
         all.addAll(List.of(arguments));
+        return run(all);
+    }
+
+    static RunningNode startUnready(CoordinatorNode node) {
+        return run(node.arguments());
+    }
+
+    private static RunningNode run(List<String> arguments) {
+        List<String> all = new ArrayList<>(List.of("--spring.autoconfigure.exclude=" + STARTER));
+        all.addAll(arguments);
         SpringApplication application = new SpringApplication(CoordinatorApplication.class);
         application.setApplicationContextFactory(new WarmContexts());
         application.setInitializers(application.getInitializers().stream()
@@ -111,7 +125,7 @@ final class RunningNode implements AutoCloseable {
 
     void awaitReadiness(int status) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
+                .atMost(TIMEOUT)
                 .until(() -> get("/actuator/health/readiness").status() == status);
     }
 
@@ -201,6 +215,12 @@ final class RunningNode implements AutoCloseable {
         return send("GET", path, null, headers);
     }
 
+    HttpResponse<Path> downloadBackup(Path file) throws IOException, InterruptedException {
+        return http.send(
+                HttpRequest.newBuilder(URI.create(base() + "/v1/cluster/backup")),
+                HttpResponse.BodyHandlers.ofFile(file));
+    }
+
     Response post(String path, String body) {
         return send("POST", path, body, "Content-Type", "application/json");
     }
@@ -214,7 +234,7 @@ final class RunningNode implements AutoCloseable {
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofString(body, StandardCharsets.UTF_8);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base() + path))
-                .timeout(Duration.ofSeconds(60))
+                .timeout(TIMEOUT)
                 .method(method, publisher);
         if (headers.length > 0) {
             request.headers(headers);
@@ -224,7 +244,7 @@ final class RunningNode implements AutoCloseable {
 
     Response send(HttpRequest request) {
         try {
-            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.client().send(request, HttpResponse.BodyHandlers.ofString());
             String type = response.headers().firstValue("Content-Type").orElse("");
             JsonNode json = type.contains("json") ? MAPPER.readTree(response.body()) : MAPPER.createObjectNode();
             // The description covers the complete view, not the one that Prefer asks for.
@@ -245,6 +265,6 @@ final class RunningNode implements AutoCloseable {
     @Override
     public void close() {
         context.close();
-        client.close();
+        http.client().close();
     }
 }

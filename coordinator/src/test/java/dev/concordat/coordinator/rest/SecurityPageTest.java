@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,10 +67,10 @@ class SecurityPageTest {
                 directory.resolve("members.yaml"),
                 block(page, "concordat.raft.ssl-bundle: members")
                         .replace("certificates/", directory.resolve("certificates") + "/"));
-        String members = "--concordat.raft.members=n1=127.0.0.1:" + Ports.free() + ",n2=127.0.0.1:" + Ports.free();
+        List<CoordinatorNode> members = CoordinatorNode.cluster(List.of("n1", "n2"), directory);
 
-        try (RunningNode first = member("n1", members, file);
-                RunningNode second = member("n2", members, file)) {
+        try (RunningNode first = member(members.get(0), file);
+                RunningNode second = member(members.get(1), file)) {
             first.awaitReadiness(200);
             second.awaitReadiness(200);
             assertThat(second.post("/v1/transactions", "{}").status()).isEqualTo(201);
@@ -84,12 +84,8 @@ class SecurityPageTest {
         return page.substring(begin, page.indexOf("```", begin));
     }
 
-    private RunningNode member(String name, String members, Path settings) {
-        return RunningNode.startUnready(
-                directory.resolve(name),
-                "--concordat.node-id=" + name,
-                members,
-                "--spring.config.additional-location=" + settings);
+    private static RunningNode member(CoordinatorNode node, Path settings) {
+        return RunningNode.startUnready(node.with("--spring.config.additional-location=" + settings));
     }
 
     private String bash(String script) throws IOException, InterruptedException {

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.CoordinatorNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,9 +20,9 @@ class UnlistedApiTest {
 
     @Test
     void everyNodeListsOmittedBranchesAlsoAfterALeaderChange(@TempDir Path directory) {
-        String members = "--concordat.raft.members=n1=127.0.0.1:" + Ports.free() + ",n2=127.0.0.1:" + Ports.free();
-        try (RunningNode n1 = RunningNode.startUnready(directory.resolve("n1"), "--concordat.node-id=n1", members);
-                RunningNode n2 = RunningNode.start(directory.resolve("n2"), "--concordat.node-id=n2", members)) {
+        List<CoordinatorNode> members = CoordinatorNode.cluster(List.of("n1", "n2"), directory);
+        try (RunningNode n1 = RunningNode.startUnready(members.get(0));
+                RunningNode n2 = RunningNode.start(members.get(1))) {
             n1.awaitReadiness(200);
             RunningNode leader = n1.log().status().ready() ? n1 : n2;
             RunningNode follower = leader.equals(n1) ? n2 : n1;
