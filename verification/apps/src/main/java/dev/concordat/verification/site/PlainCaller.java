@@ -1,6 +1,7 @@
 package dev.concordat.verification.site;
 
 import dev.concordat.protocol.ProblemType;
+import dev.concordat.verification.support.Http;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,8 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A transaction of a caller that uses nothing but HTTP. The timeout is that of each request. */
 public record PlainCaller(URI coordinator, String transaction, String context, Duration timeout) {
 
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP = new Http(ServiceProcess.LIMIT).client();
 
     /** A response, with the fields of its JSON body. */
     public record Response(int status, String body) {

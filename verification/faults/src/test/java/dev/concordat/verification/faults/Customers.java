@@ -3,6 +3,7 @@ package dev.concordat.verification.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.verification.support.Http;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -32,8 +33,7 @@ final class Customers implements AutoCloseable {
     private static final int CONCURRENT = 8;
     private static final Duration BACK_OFF = Duration.ofMillis(200);
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http = new Http(Shop.LIMIT).client();
     private final Map<Long, CompletableFuture<String>> responses = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
     private final Map<Caller, AtomicLong> commits = new ConcurrentHashMap<>();

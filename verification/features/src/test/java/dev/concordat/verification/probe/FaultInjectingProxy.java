@@ -3,6 +3,8 @@ package dev.concordat.verification.probe;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.verification.probe.Step.NetworkFault;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,8 +36,7 @@ final class FaultInjectingProxy implements AutoCloseable {
     static final int CLOSED_PORT = port(CLOSED_PORT_PROPERTY);
 
     private final HttpServer server;
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient client = new Http(ServiceProcess.LIMIT).client();
 
     FaultInjectingProxy() {
         try {

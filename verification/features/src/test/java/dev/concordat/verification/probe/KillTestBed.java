@@ -11,6 +11,7 @@ import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
@@ -19,8 +20,6 @@ import dev.concordat.verification.tickets.Tenants;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,8 +55,8 @@ final class KillTestBed implements TestBed, AutoCloseable {
     private final EventServer eventServer = new EventServer(this::kill);
     private final FaultInjectingProxy ways = new FaultInjectingProxy();
     private final AtomicInteger turn = new AtomicInteger();
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Http toServices = new Http(LONGEST_RUN);
+    private final Http toCoordinators = new Http(Duration.ofSeconds(5));
     private final JsonMapper json = new JsonMapper();
     private final Optional<TicketTables> tickets;
     private final Path data;
@@ -199,13 +198,9 @@ final class KillTestBed implements TestBed, AutoCloseable {
         String name = ProcessGroup.name(initiator);
         URI address = initiator.url().resolve("/begin/" + journal.run() + "/" + seed);
         try {
-            int status = http.send(
-                            HttpRequest.newBuilder(address)
-                                    .timeout(LONGEST_RUN)
-                                    .header(Tenants.HEADER, TicketTables.tenant(journal.run()))
-                                    .POST(HttpRequest.BodyPublishers.noBody())
-                                    .build(),
-                            HttpResponse.BodyHandlers.discarding())
+            int status = toServices
+                    .withHeaders(Map.of(Tenants.HEADER, TicketTables.tenant(journal.run())))
+                    .send("POST", address)
                     .statusCode();
             if (status != 200) {
                 throw new IllegalStateException("answered " + status + ": " + address);
@@ -306,11 +301,7 @@ final class KillTestBed implements TestBed, AutoCloseable {
 
     private Optional<String> status(String transaction, JavaProcess node) {
         try {
-            HttpResponse<String> response = http.send(
-                    HttpRequest.newBuilder(node.url().resolve("/v1/transactions/" + transaction))
-                            .timeout(Duration.ofSeconds(5))
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = toCoordinators.get(node.url().resolve("/v1/transactions/" + transaction));
             return switch (response.statusCode()) {
                 case 200 ->
                     Optional.of(json.readTree(response.body()).path("status").asString());

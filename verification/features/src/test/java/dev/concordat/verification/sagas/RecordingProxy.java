@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,8 +21,7 @@ import java.util.concurrent.Executors;
 final class RecordingProxy implements AutoCloseable {
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient client = new Http(ServiceProcess.LIMIT).client();
     private final URI target;
     private final HttpServer server;
 
