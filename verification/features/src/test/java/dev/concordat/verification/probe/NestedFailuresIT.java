@@ -9,11 +9,9 @@ import dev.concordat.verification.probe.Step.NetworkFault;
 import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
-import dev.concordat.verification.site.SharedServers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Runs conversations in which a failed or lost call has written in a held branch that another call reports. Generated
- * plans rarely have that shape. The initiator is the shop. No service has {@code concordat.defaults}.
+ * plans rarely have that shape. The initiator is the shop.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -33,11 +31,7 @@ class NestedFailuresIT {
 
     @BeforeAll
     void start() throws IOException {
-        bed = new ProbeTestBed(
-                "nested",
-                PlanOptions.whole(),
-                service -> Map.of("concordat.defaults", ""),
-                SharedServers.shared()::status);
+        bed = new ProbeTestBed("nested", PlanOptions.whole());
         probe = new Probe(bed);
     }
 

@@ -34,18 +34,22 @@ record PlanOptions(
 
     static final String PROPERTY = "probe.repertoire";
 
-    private static final String SINGLE_TRANSACTION = "probe.single-transaction";
+    private static final String EARLY_PREPARE = "probe.early-prepare";
 
-    /** Returns the settings that {@code probe.single-transaction} selects for the kills. The oracle expects REQUIRES_NEW to survive. */
+    /** The oracle expects REQUIRES_NEW to survive, and the plans begin their local transactions with templates. */
+    static final Map<String, String> RECOMMENDED_SETTINGS = Map.of(
+            "concordat.defaults", "2027",
+            "concordat.participant.requires-new", "independent",
+            "concordat.participant.missing-transactional", "allow");
+
+    /** Returns the settings for the kills: the recommended ones, or none with {@code probe.early-prepare}. */
     static Map<String, String> chosenSettings() {
-        return Boolean.getBoolean(SINGLE_TRANSACTION)
-                ? Map.of("concordat.single-transaction", "true", "concordat.participant.requires-new", "independent")
-                : Map.of();
+        return Boolean.getBoolean(EARLY_PREPARE) ? Map.of() : RECOMMENDED_SETTINGS;
     }
 
     /** Returns the option that selects these settings again in a replay, with a leading space. */
     static String settingsOption() {
-        return Boolean.getBoolean(SINGLE_TRANSACTION) ? " -D" + SINGLE_TRANSACTION + "=true" : "";
+        return Boolean.getBoolean(EARLY_PREPARE) ? " -D" + EARLY_PREPARE + "=true" : "";
     }
 
     /** Returns the repertoire that the property {@code probe.repertoire} selects. */

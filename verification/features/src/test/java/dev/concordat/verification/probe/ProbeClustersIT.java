@@ -85,7 +85,6 @@ class ProbeClustersIT {
     /** The stock is a process that is not reconfigured, so it knows the new cluster from the start. */
     private Map<String, String> settings(Service service) {
         Map<String, String> settings = new LinkedHashMap<>();
-        settings.put("concordat.defaults", "");
         settings.put(CLUSTERS + "b.urls", String.valueOf(clusters.get("b")));
         if (service == Service.STOCK) {
             settings.put(CLUSTERS + "c.urls", String.valueOf(clusters.get("c")));

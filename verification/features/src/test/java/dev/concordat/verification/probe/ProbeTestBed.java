@@ -99,10 +99,7 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
         settings.putAll(databases.settings(service));
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
         if (service != Service.WORKER) {
-            settings.put("concordat.defaults", "2027");
-            // The oracle expects REQUIRES_NEW to survive, and the plans begin their local transactions with templates.
-            settings.put("concordat.participant.requires-new", "independent");
-            settings.put("concordat.participant.missing-transactional", "allow");
+            settings.putAll(PlanOptions.RECOMMENDED_SETTINGS);
         } else if (strict) {
             settings.put("concordat.strict", "true");
         }

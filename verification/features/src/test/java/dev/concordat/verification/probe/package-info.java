@@ -26,7 +26,7 @@
  * <p>{@code ProbeKillsIT} runs such plans on 127.0.0.1 and kills the initiator, a participant or the leader, each at
  * every named moment in turn. It allows 30 s for recovery.
  *
- * <p>With {@code -Dprobe.single-transaction=true}, its services set {@code concordat.single-transaction}, in any
+ * <p>Its services have the recommended settings. With {@code -Dprobe.early-prepare=true} they lack them, in any
  * repertoire.
  *
  * <p>With {@code -Dprobe.repertoire=strict}, {@code ProbeIT} makes every service strict and adds the common pool,
