@@ -73,8 +73,6 @@ class DeadlockClustersIT {
             URI home = SharedServers.shared().coordinator();
             b.awaitReady();
             Map<String, String> settings = Map.of(
-                    "concordat.defaults",
-                    "",
                     "concordat.coordinator.clusters.b.urls",
                     b.url().toString(),
                     "concordat.coordinator.draining",
@@ -115,8 +113,7 @@ class DeadlockClustersIT {
             List<JavaProcess> nodes = threeNodes(data, leash);
             String urls = nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(","));
             Cluster cluster = new Cluster(nodes);
-            try (Ledgers ledgers =
-                    new Ledgers("failover", 2, Map.of("concordat.defaults", "", "concordat.coordinator.urls", urls))) {
+            try (Ledgers ledgers = new Ledgers("failover", 2, Map.of("concordat.coordinator.urls", urls))) {
                 int account = ledgers.newAccount();
                 CompletableFuture<Boolean> closing = new CompletableFuture<>();
                 Transfer older = Transfer.begin(ledgers, ANYWHERE, 0, account, closing);

@@ -53,7 +53,6 @@ class TimedLockDeploymentIT {
                             "deployed",
                             2,
                             Map.of(
-                                    "concordat.defaults", "",
                                     "concordat.cluster-id", "a",
                                     "concordat.coordinator.urls", proxy.url().toString(),
                                     "concordat.coordinator.token", "token-for-tests-of-${spring.application.name}",

@@ -42,11 +42,7 @@ class FailoverReadsIT extends ConsistentReadCases {
     Map<String, String> startCoordinators() {
         coordinator.start();
         coordinator.awaitReady();
-        return Map.of(
-                "concordat.defaults",
-                "",
-                "concordat.coordinator.urls",
-                coordinator.url().toString());
+        return Map.of("concordat.coordinator.urls", coordinator.url().toString());
     }
 
     @Test

@@ -2,7 +2,9 @@ package dev.concordat.verification.resources;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.Enlister;
@@ -74,7 +76,8 @@ class HangingService {
                 return true;
             });
             aborting.accept("doomed abort");
-            global.execute(transaction -> {
+            // Only early prepare leaves a prepared branch of the undecided transaction.
+            global.execute(GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_RETURN), transaction -> {
                 work.accept("doomed undecided");
                 return seats.charge("doomed undecided", Duration.ZERO);
             });

@@ -42,8 +42,6 @@ class KilledServiceIT {
         try (ProcessReaper leash = ProcessReaper.start(directory)) {
             JavaProcess coordinator = coordinator(leash);
             Map<String, String> settings = Applications.settings("doomed", database);
-            // Only early prepare leaves a prepared branch of the undecided transaction.
-            settings.remove("concordat.defaults");
             settings.put("concordat.coordinator.urls", coordinator.url().toString());
             settings.put("concordat.timeout", RETENTION);
             settings.put("concordat.await-completion", "0");

@@ -112,7 +112,6 @@ class SagaKillsIT {
         for (String name : List.of("saga-initiator", "saga-flights", "saga-cars")) {
             URI url = URI.create("http://127.0.0.1:" + Ports.free());
             Map<String, String> settings = TripService.settings(name, database, url.getPort());
-            settings.remove("concordat.defaults");
             settings.put("spring.main.sources", Agency.class.getName());
             settings.put(
                     "concordat.coordinator.urls",

@@ -7,6 +7,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
 
 /** Follows the documented procedure after a restore has lost a commit with a tolerated lost call and a retried try. */
 @Tag("exhaustive")
@@ -97,25 +101,25 @@ class RestoreProcedureIT {
 
     private static void commit(ConfigurableApplicationContext service) throws Exception {
         Seats seats = service.getBean(Seats.class);
-        service.getBean(GlobalTransactionTemplate.class)
-                .execute(
-                        GlobalTransactionOptions.DEFAULTS.withTimeout(LIMIT).withTolerateLostCalls(true),
-                        transaction -> {
-                            loseResponseOf(() -> {
-                                seats.write("lost");
-                                service.getBean(Outbox.class)
-                                        .send((id, headers) -> new Message(id, "none", "orders", null, 0, "{}", null));
-                            });
-                            seats.write("kept");
-                            for (String attempt : List.of("first", "second")) {
-                                try {
-                                    return seats.charge(attempt, Duration.ZERO);
-                                } catch (IllegalStateException e) {
-                                    assertThat(e).hasMessageContaining("planned");
-                                }
-                            }
-                            throw new AssertionError("the retry failed");
-                        });
+        // Only early prepare leaves a prepared branch and a held message of the lost call.
+        GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS
+                .withPrepare(Prepare.ON_RETURN)
+                .withTimeout(LIMIT)
+                .withTolerateLostCalls(true);
+        RetryTemplate retry = new RetryTemplate(RetryPolicy.builder()
+                .predicate(failure -> String.valueOf(failure.getMessage()).contains("planned"))
+                .delay(Duration.ZERO)
+                .build());
+        service.getBean(GlobalTransactionTemplate.class).execute(options, transaction -> {
+            loseResponseOf(() -> {
+                seats.write("lost");
+                service.getBean(Outbox.class)
+                        .send((id, headers) -> new Message(id, "none", "orders", null, 0, "{}", null));
+            });
+            seats.write("kept");
+            Iterator<String> attempts = List.of("first", "second").iterator();
+            return retry.execute(() -> seats.charge(attempts.next(), Duration.ZERO));
+        });
     }
 
     /** Runs the work as a called service does, and reports to the initiator as its HTTP client does after a timeout. */
@@ -140,8 +144,6 @@ class RestoreProcedureIT {
 
     private ConfigurableApplicationContext service(JavaProcess coordinator) {
         Map<String, String> settings = Applications.settings("restored", database);
-        // A conversation would abort after the lost call, and strict mode after a retry without a library.
-        settings.remove("concordat.defaults");
         settings.put("concordat.coordinator.urls", coordinator.url().toString());
         settings.put("concordat.outbox.enabled", "true");
         settings.put("concordat.participant.drain", "0s");

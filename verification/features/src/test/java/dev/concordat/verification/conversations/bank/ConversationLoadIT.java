@@ -42,10 +42,7 @@ class ConversationLoadIT {
     private final List<Database> databases =
             Stream.of("load_a", "load_b", "load_c").map(Banks::createDatabase).toList();
     private final List<JavaProcess> processes = databases.stream()
-            .map(database -> banks.start(
-                    database.name(),
-                    database,
-                    Map.of("concordat.single-transaction", String.valueOf(databases.indexOf(database) == 2))))
+            .map(database -> banks.start(database.name(), database, Map.of()))
             .toList();
 
     ConversationLoadIT() throws IOException {}
@@ -65,7 +62,6 @@ class ConversationLoadIT {
         databases.forEach(database -> SharedServers.execute(database, "update account set postings = 0"));
     }
 
-    /** Only the third bank has {@code concordat.single-transaction}, so that statements without a transaction join. */
     @ParameterizedTest
     @ValueSource(strings = {"", "/prepared", "/plain"})
     void thirdServiceTransfersInBothDirections(String statement) {

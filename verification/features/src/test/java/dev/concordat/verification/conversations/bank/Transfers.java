@@ -23,23 +23,23 @@ public class Transfers {
         this.http = builder.build();
     }
 
-    @GlobalTransactional(prepare = Prepare.ON_REQUEST)
+    @GlobalTransactional
     public void inConversation(Transfer transfer) {
         run(transfer);
     }
 
-    @GlobalTransactional(prepare = Prepare.ON_REQUEST)
+    @GlobalTransactional
     @Transactional
     public void inOneLocalTransaction(Transfer transfer) {
         run(transfer);
     }
 
-    @GlobalTransactional(idempotencyKey = "#p0")
+    @GlobalTransactional(idempotencyKey = "#p0", prepare = Prepare.ON_RETURN)
     public void withKey(String key, Transfer transfer) {
         run(transfer);
     }
 
-    @GlobalTransactional(idempotencyKey = "#p0", prepare = Prepare.ON_REQUEST)
+    @GlobalTransactional(idempotencyKey = "#p0")
     public void withKeyInConversation(String key, Transfer transfer) {
         run(transfer);
     }
