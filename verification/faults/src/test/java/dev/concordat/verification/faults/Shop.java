@@ -191,11 +191,10 @@ final class Shop implements AutoCloseable {
                 "concordat.coordinator.urls",
                 coordinators.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")));
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.single-transaction", "true");
-        settings.put("concordat.strict", "true");
-        settings.put("concordat.participant.padded-xa-names", "true");
+        settings.put("concordat.defaults", "2027");
+        // The service with JPA also has the initiator's bean, which deliberately lacks @Transactional.
+        settings.put("concordat.participant.missing-transactional", "allow");
         settings.put("concordat.propagation.secrets", "a-secret-that-only-this-test-uses");
-        settings.put("concordat.propagation.accept-tickets", "true");
         return settings;
     }
 

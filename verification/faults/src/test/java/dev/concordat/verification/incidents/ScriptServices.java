@@ -42,6 +42,7 @@ final class ScriptServices implements AutoCloseable {
     private final ProcessReaper reaper = ProcessReaper.start(directory);
     private final Path jar;
     private final URI coordinator;
+    private final Map<String, String> recommended;
 
     /** {@code release} is null for the starter of this build. */
     ScriptServices(@Nullable Release release, URI coordinator) throws IOException {
@@ -53,6 +54,10 @@ final class ScriptServices implements AutoCloseable {
                 .forEach(entries::add);
         this.jar = ServiceJar.of(ScriptApplication.class, entries, directory);
         this.coordinator = coordinator;
+        // Starters up to 0.7 ignore concordat.defaults.
+        this.recommended = release == null
+                ? Map.of("concordat.defaults", "2027")
+                : Map.of("concordat.single-transaction", "true", "concordat.strict", "true");
     }
 
     static Database withItems(Database database) {
@@ -92,8 +97,7 @@ final class ScriptServices implements AutoCloseable {
         settings.put("spring.datasource.password", database.password());
         settings.put("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.single-transaction", "true");
-        settings.put("concordat.strict", "true");
+        settings.putAll(recommended);
         settings.put("concordat.propagation.secrets", SECRET);
         settings.putAll(extra);
         return ServiceProcess.start(
