@@ -86,7 +86,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The behaviour of idempotency keys on every database. */
-@SpringBootTest(classes = Shop.class, properties = "concordat.defaults=2027")
+@SpringBootTest(classes = Shop.class)
 @ConcordatTest
 @DirtiesContext
 @Import({IdempotencyCases.Payments.class, IdempotencyCases.Entities.class})

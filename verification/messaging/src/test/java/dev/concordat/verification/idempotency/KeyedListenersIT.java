@@ -70,7 +70,6 @@ import org.springframework.transaction.annotation.Transactional;
             "spring.kafka.listener.ack-mode=manual-immediate",
             "spring.kafka.consumer.auto-offset-reset=earliest",
             "spring.kafka.consumer.fetch-max-wait=50ms",
-            "concordat.defaults=2027",
             "concordat.one-phase-commit=true",
             "concordat.idempotency.data-source=keys"
         })

@@ -36,7 +36,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.validation.annotation.Validated;
 
 /** The one application context of the tests in this package. */
-@SpringBootTest(classes = KeyedShop.Application.class, properties = "concordat.defaults=2027")
+@SpringBootTest(classes = KeyedShop.Application.class)
 @ConcordatTest
 abstract class KeyedShop {
 

@@ -26,12 +26,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** One application for the tests that build their own templates. */
-@SpringBootTest(
-        properties = {
-            "concordat.defaults=2027",
-            "spring.autoconfigure.exclude=" + Shop.JPA,
-            "concordat.outbox.poll-interval=200ms"
-        })
+@SpringBootTest(properties = {"spring.autoconfigure.exclude=" + Shop.JPA, "concordat.outbox.poll-interval=200ms"})
 @ConcordatTest
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")

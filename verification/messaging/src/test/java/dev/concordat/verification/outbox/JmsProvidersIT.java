@@ -3,8 +3,6 @@ package dev.concordat.verification.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.PublishedMessage;
 import dev.concordat.verification.outbox.JmsBrokers.JmsProvider;
 import jakarta.jms.Connection;
@@ -19,6 +17,7 @@ import jakarta.jms.Topic;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +34,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
 @Tag("long")
-@TestPropertySource(properties = {"concordat.strict=false", "concordat.single-transaction=false"})
 class JmsProvidersIT extends BrokerCases {
 
     @AutoClose
@@ -125,31 +123,17 @@ class JmsProvidersIT extends BrokerCases {
     }
 
     @Test
-    void warnsOfAJmsTransactionManagerThatIsNotABean(CapturedOutput output) {
-        JmsTemplate jms = template(JmsProvider.CLASSIC);
-        TransactionTemplate transaction =
-                new TransactionTemplate(new JmsTransactionManager(Objects.requireNonNull(jms.getConnectionFactory())));
-
-        work.global(() -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked")));
-
-        assertThat(output).contains("Declare the manager as a bean");
-        assertThat(concordat.publishedMessages()).hasSize(1);
-    }
-
-    @Test
     void strictModeRejectsAManagerOrTemplateThatIsNotABean() {
         JmsTemplate jms = template(JmsProvider.CLASSIC);
         ConnectionFactory factory = Objects.requireNonNull(jms.getConnectionFactory());
         TransactionTemplate transaction = new TransactionTemplate(new JmsTransactionManager(factory));
 
-        work.global(() -> {
-            BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true), false);
-            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked")))
-                    .hasMessageContaining("rejects a message under a JmsTransactionManager");
-            assertThatThrownBy(() -> new JmsTemplate(factory).convertAndSend(name, "direct"))
-                    .hasMessageContaining("rejects JmsTemplate.convertAndSend");
-            jms.convertAndSend(name, "captured");
-        });
+        assertThatThrownBy(() -> work.global(
+                        () -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked"))))
+                .hasMessageContaining("rejects a message under a JmsTransactionManager");
+        assertThatThrownBy(() -> work.global(() -> new JmsTemplate(factory).convertAndSend(name, "direct")))
+                .hasMessageContaining("rejects JmsTemplate.convertAndSend");
+        work.global(() -> jms.convertAndSend(name, "captured"));
 
         assertThat(jms.receiveAndConvert(name)).isEqualTo("captured");
     }
@@ -188,20 +172,37 @@ class JmsProvidersIT extends BrokerCases {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void warnsOnceAboutATemplateThatIsNotABean(JmsProvider provider, CapturedOutput output) {
-        JmsTemplate captured = template(BROKERS.factory(provider, true));
-        JmsTemplate direct = new JmsTemplate(Objects.requireNonNull(captured.getConnectionFactory()));
-        direct.convertAndSend(name, "outside");
-        work.both(() -> captured.convertAndSend(name, Objects.requireNonNull(captured.receiveAndConvert(name))));
-        assertThat(output).doesNotContain("bypass the outbox");
+    @Nested
+    @TestPropertySource(properties = "concordat.strict=false")
+    class WithoutStrictMode {
 
-        work.both(() -> numbers(2).forEach(number -> direct.convertAndSend(name, number)));
+        @Test
+        void warnsOfAJmsTransactionManagerThatIsNotABean(CapturedOutput output) {
+            JmsTemplate jms = template(JmsProvider.CLASSIC);
+            TransactionTemplate transaction = new TransactionTemplate(
+                    new JmsTransactionManager(Objects.requireNonNull(jms.getConnectionFactory())));
 
-        assertThat(output)
-                .containsOnlyOnce("client=JmsTemplate.convertAndSend")
-                .contains("caller=" + getClass().getName());
+            work.global(() -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked")));
+
+            assertThat(output).contains("Declare the manager as a bean");
+            assertThat(concordat.publishedMessages()).hasSize(1);
+        }
+
+        @ParameterizedTest
+        @EnumSource
+        void warnsOnceAboutATemplateThatIsNotABean(JmsProvider provider, CapturedOutput output) {
+            JmsTemplate captured = template(BROKERS.factory(provider, true));
+            JmsTemplate direct = new JmsTemplate(Objects.requireNonNull(captured.getConnectionFactory()));
+            direct.convertAndSend(name, "outside");
+            work.both(() -> captured.convertAndSend(name, Objects.requireNonNull(captured.receiveAndConvert(name))));
+            assertThat(output).doesNotContain("bypass the outbox");
+
+            work.both(() -> numbers(2).forEach(number -> direct.convertAndSend(name, number)));
+
+            assertThat(output)
+                    .containsOnlyOnce("client=JmsTemplate.convertAndSend")
+                    .contains("caller=" + getClass().getName());
+        }
     }
 
     private JmsTemplate template(JmsProvider provider) {

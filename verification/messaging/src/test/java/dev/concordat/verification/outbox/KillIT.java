@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kills a service that has messages in every state, and starts it again. */
+/** Kills a service that has messages in every state, of conversations and of early prepare, and starts it again. */
 @Tag("long")
 class KillIT {
 
@@ -49,9 +49,12 @@ class KillIT {
     void committedMessagesSurviveAndUndecidedOnesDoNot() throws Exception {
         start("127.0.0.1:" + Ports.free());
         run("unpublished");
+        run("early unpublished");
         coordinator.faults().holdPhaseTwo(true);
         run("decided");
+        run("early decided");
         run("undecided");
+        run("early undecided");
 
         Objects.requireNonNull(service).destroyForcibly().waitFor();
         assertThat(Kafka.records(topic)).isEmpty();
@@ -64,7 +67,14 @@ class KillIT {
         assertThat(Kafka.records(topic))
                 .extracting(record -> record.key() + " " + record.value())
                 .containsExactlyInAnyOrder(
-                        "prepared unpublished", "held unpublished", "prepared decided", "held decided");
+                        "local unpublished",
+                        "lone unpublished",
+                        "local early unpublished",
+                        "lone early unpublished",
+                        "local decided",
+                        "lone decided",
+                        "local early decided",
+                        "lone early decided");
     }
 
     private void start(String brokers) throws IOException {

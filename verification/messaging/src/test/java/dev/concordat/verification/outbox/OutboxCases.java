@@ -40,7 +40,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The behaviour of the outbox on every database, shown with Kafka. */
-@SpringBootTest(properties = "concordat.defaults=2027")
+@SpringBootTest
 @ConcordatTest
 @Import(OutboxCases.Seats.class)
 abstract class OutboxCases {

@@ -31,7 +31,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.context.WebApplicationContext;
 
 /** Tests the messages of a service that a plain REST caller calls. */
-@SpringBootTest(properties = {"concordat.defaults=2027", "spring.autoconfigure.exclude=" + Shop.JPA})
+@SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
 @ConcordatTest(stubbedBrokers = true)
 @Import(PlainCallerOutboxIT.Messages.class)
 @DirtiesContext

@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -48,7 +49,6 @@ import org.springframework.test.context.TestPropertySource;
 /** Compares the outbox with direct sends to RabbitMQ, also when the broker rejects or returns messages. */
 @EnabledIfSystemProperty(named = "test.rabbitmq", matches = "true")
 @Tag("rabbitmq")
-@TestPropertySource(properties = {"concordat.strict=false", "concordat.single-transaction=false"})
 class RabbitDirectSendIT extends BrokerCases {
 
     @AutoClose
@@ -196,7 +196,7 @@ class RabbitDirectSendIT extends BrokerCases {
         awaitRows(15);
 
         List<String> received = new ArrayList<>();
-        eventually().until(() -> received.addAll(bodies(small)) && received.size() >= 20);
+        eventually().pollInSameThread().until(() -> received.addAll(bodies(small)) && received.size() >= 20);
         assertThat(received).isEqualTo(numbers(20));
     }
 
@@ -243,22 +243,28 @@ class RabbitDirectSendIT extends BrokerCases {
         assertThat(bodies(name)).isEmpty();
     }
 
-    @Test
-    void warnsAboutTemplatesThatAreNotBeans(CapturedOutput output) {
-        AsyncRabbitTemplate async = bean(new AsyncRabbitTemplate(factory, "", name));
-        async.start();
-        work.both(() -> rabbit.convertAndSend(name, "stored"));
-        awaitRows(0);
-        assertThat(output).doesNotContain("bypass the outbox");
+    @Nested
+    @TestPropertySource(properties = "concordat.strict=false")
+    class WithoutStrictMode {
 
-        work.both(() -> {
-            new RabbitTemplate(factory).convertAndSend(name, "direct");
-            async.convertSendAndReceive("request").cancel(true);
-        });
-        async.stop();
+        @Test
+        void warnsAboutTemplatesThatAreNotBeans(CapturedOutput output) {
+            AsyncRabbitTemplate async = bean(new AsyncRabbitTemplate(factory, "", name));
+            async.start();
+            work.both(() -> rabbit.convertAndSend(name, "stored"));
+            awaitRows(0);
+            assertThat(output).doesNotContain("bypass the outbox");
 
-        assertThat(output)
-                .contains("client=RabbitTemplate.convertAndSend", "client=AsyncRabbitTemplate.convertSendAndReceive");
+            work.both(() -> {
+                new RabbitTemplate(factory).convertAndSend(name, "direct");
+                async.convertSendAndReceive("request").cancel(true);
+            });
+            async.stop();
+
+            assertThat(output)
+                    .contains(
+                            "client=RabbitTemplate.convertAndSend", "client=AsyncRabbitTemplate.convertSendAndReceive");
+        }
     }
 
     private List<String> bodies(String queue) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.core.KafkaTemplate;
@@ -24,18 +25,18 @@ final class Sender {
             KafkaTemplate<String, String> kafka = (KafkaTemplate<String, String>) template;
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
                 String command = line;
-                Runnable sendBothWays = () -> {
-                    work.local(() -> kafka.sendDefault("prepared", command).join());
-                    kafka.sendDefault("held", command).join();
-                };
-                work.global(() -> {
-                    sendBothWays.run();
-                    if (command.equals("undecided")) {
-                        System.out.println("done " + command);
-                        new CompletableFuture<Void>().join();
-                    }
+                Consumer<Runnable> global = command.startsWith("early") ? work::withEarlyPrepare : work::global;
+                Thread.ofPlatform().daemon().start(() -> {
+                    global.accept(() -> {
+                        work.local(() -> kafka.sendDefault("local", command).join());
+                        kafka.sendDefault("lone", command).join();
+                        if (command.endsWith("undecided")) {
+                            System.out.println("done " + command);
+                            new CompletableFuture<Void>().join();
+                        }
+                    });
+                    System.out.println("done " + command);
                 });
-                System.out.println("done " + command);
             }
         }
     }

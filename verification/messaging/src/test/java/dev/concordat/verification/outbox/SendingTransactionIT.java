@@ -19,6 +19,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,7 @@ import org.springframework.web.context.WebApplicationContext;
 @SpringBootTest(
         properties = {
             "spring.autoconfigure.exclude=" + Shop.JPA,
+            "concordat.participant.requires-new=independent",
             "management.endpoints.web.exposure.include=concordatoutbox",
             "management.endpoint.concordatoutbox.access=unrestricted"
         })
@@ -188,8 +190,8 @@ class SendingTransactionIT {
                 .toList();
     }
 
-    private void abortAfter(Runnable body) {
-        assertThatThrownBy(() -> work.global(() -> {
+    private void abortAfter(Consumer<Runnable> global, Runnable body) {
+        assertThatThrownBy(() -> global.accept(() -> {
                     body.run();
                     throw new IllegalStateException("planned");
                 }))
@@ -205,7 +207,7 @@ class SendingTransactionIT {
 
     @Test
     void branchInsideATryOnAnotherDatabasePublishesOnlyAfterACommit() {
-        abortAfter(this::sendOnTheOtherDatabaseInEachTry);
+        abortAfter(work::global, this::sendOnTheOtherDatabaseInEachTry);
         assertThat(published()).isEmpty();
 
         work.global(this::sendOnTheOtherDatabaseInEachTry);
@@ -218,7 +220,7 @@ class SendingTransactionIT {
         TransactionTemplate independent = local(inner);
         independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
-        abortAfter(() -> local(outer).executeWithoutResult(branch -> local(inner)
+        abortAfter(work::global, () -> local(outer).executeWithoutResult(branch -> local(inner)
                 .executeWithoutResult(suspended ->
                         independent.executeWithoutResult(status -> rabbit.convertAndSend("independent")))));
 
@@ -228,8 +230,18 @@ class SendingTransactionIT {
     @ParameterizedTest
     @ValueSource(strings = {"first", "read-only", "no bean", "broker", "documents"})
     void publishesOnlyIfTheLocalAndTheGlobalTransactionCommit(String kind) {
-        abortAfter(() -> sendIn(kind, "aborted"));
-        work.global(() -> {
+        assertOnlyCommitsPublish(work::global, kind);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "read-only", "broker"})
+    void earlyPreparePublishesOnlyIfBothTransactionsCommit(String kind) {
+        assertOnlyCommitsPublish(work::withEarlyPrepare, kind);
+    }
+
+    private void assertOnlyCommitsPublish(Consumer<Runnable> global, String kind) {
+        abortAfter(global, () -> sendIn(kind, "aborted"));
+        global.accept(() -> {
             GlobalTransactionContext.toleratingRollback(() -> local(kind).execute(status -> {
                 rabbit.convertAndSend("rolled back");
                 status.setRollbackOnly();
@@ -243,7 +255,7 @@ class SendingTransactionIT {
 
     @Test
     void lostHeldMessageIsAHazard(@Autowired List<DataSource> databases) {
-        work.global(() -> {
+        work.withEarlyPrepare(() -> {
             rabbit.convertAndSend("lost");
             GlobalTransactionContext.outside(() -> databases.forEach(
                             database -> new JdbcTemplate(database).update("delete from concordat_outbox")))
@@ -260,7 +272,7 @@ class SendingTransactionIT {
     @Test
     void gaugeCountsHeldMessages(@Autowired MeterRegistry meters) {
         concordat.holdPhaseTwo();
-        work.global(() -> rabbit.convertAndSend("held"));
+        work.withEarlyPrepare(() -> rabbit.convertAndSend("held"));
 
         await().atMost(OutboxCases.TIMEOUT)
                 .until(() -> meters.get("concordat.outbox.held").gauge().value() == 1);
@@ -274,7 +286,8 @@ class SendingTransactionIT {
         MockMvc mvc = MockMvcBuilders.webAppContextSetup(web).build();
         String endpoint = "/actuator/concordatoutbox";
         concordat.holdPhaseTwo();
-        work.global(() -> List.of("a", "b", "c", "d").forEach(name -> rabbit.convertAndSend(name, "key", name)));
+        work.withEarlyPrepare(
+                () -> List.of("a", "b", "c", "d").forEach(name -> rabbit.convertAndSend(name, "key", name)));
         context.getBeansOfType(DataSource.class)
                 .values()
                 .forEach(

@@ -1,6 +1,7 @@
 package dev.concordat.verification.outbox;
 
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.Prepare;
 import dev.concordat.verification.support.Database;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -63,6 +64,12 @@ public class Shop {
     public static class Work {
         @GlobalTransactional
         public void global(Runnable work) {
+            work.run();
+        }
+
+        /** Holds the messages that are sent without a local transaction. */
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        public void withEarlyPrepare(Runnable work) {
             work.run();
         }
 

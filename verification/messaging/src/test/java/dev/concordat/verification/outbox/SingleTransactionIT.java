@@ -27,10 +27,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 
 /** Tests messages and listeners with {@code concordat.single-transaction} and the test kit. */
 @SpringBootTest(
-        properties = {
-            "concordat.single-transaction=true",
-            "concordat.participant.allow-auto-commit-writes=true",
-            "spring.autoconfigure.exclude=" + Shop.JPA
+        properties = {"concordat.participant.allow-auto-commit-writes=true", "spring.autoconfigure.exclude=" + Shop.JPA
         })
 @ConcordatTest(stubbedBrokers = true)
 @Import(SingleTransactionIT.Listeners.class)

@@ -28,6 +28,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.util.StringUtils;
 
 /** Sends through Spring Cloud Stream, and restarts the service before its messages are published. */
 @Tag("long")
@@ -65,7 +66,6 @@ class StreamBridgeIT {
         String topic = Kafka.newTopic();
         try (ConfigurableApplicationContext service = start(
                 topic,
-                "--concordat.strict=true",
                 STREAM + "default-binder=kafka",
                 STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString())) {
             StreamBridge bridge = service.getBean(StreamBridge.class);
@@ -141,13 +141,16 @@ class StreamBridgeIT {
             work.both(() -> send.accept("3"));
             send.accept("2");
             BrokerCases.eventually().until(received, List.of("1", "1", "2", "2")::equals);
-
-            bridge.setAsync(true);
-            bridge.send(destination + "-async", "warned about");
         }
-        try (ConfigurableApplicationContext restarted = start(destination, options)) {
+        // An asynchronous send is a warning only outside strict mode.
+        String[] lenient = StringUtils.addStringToArray(options, "--concordat.strict=false");
+        try (ConfigurableApplicationContext restarted = start(destination, lenient)) {
             BrokerCases.eventually().until(() -> restarted.getBean(Relays.class).published() == 2);
             BrokerCases.eventually().until(received, List.of("1", "1", "2", "2", "3", "3")::equals);
+
+            StreamBridge bridge = restarted.getBean(StreamBridge.class);
+            bridge.setAsync(true);
+            bridge.send(destination + "-async", "warned about");
         }
     }
 

@@ -55,7 +55,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** No broker runs: the kit records the messages of all three templates. */
-@SpringBootTest(properties = {"concordat.strict=true", "spring.autoconfigure.exclude=" + Shop.JPA})
+@SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
 @ConcordatTest(stubbedBrokers = true)
 @Import(StubbedBrokersIT.Endpoint.class)
 @DirtiesContext
@@ -108,7 +108,6 @@ class StubbedBrokersIT {
                 return message;
             });
             rabbit.send("route", new org.springframework.amqp.core.Message(new byte[] {'4'}, new MessageProperties()));
-            assertThatThrownBy(() -> rabbit.convertSendAndReceive("5")).isInstanceOf(BranchRefusedException.class);
         });
 
         assertThat(concordat.publishedMessages())
@@ -122,6 +121,7 @@ class StubbedBrokersIT {
     void rejectsWhatCannotBeStored(@Autowired JmsTemplate jms) {
         assertRejected("execute needs the broker", () -> rabbit.execute(channel -> true));
         assertRejected("invoke needs the broker", () -> rabbit.invoke(operations -> true));
+        assertRejected("needs the broker", () -> rabbit.convertSendAndReceive("request"));
         assertRejected("StreamMessage", () -> jms.send("queue", Session::createStreamMessage));
         assertRejected(
                 "asynchronous send",
