@@ -11,6 +11,8 @@ import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.time.Duration;
@@ -42,7 +44,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** Sends through an embedded Artemis, with plain JDBC transactions. */
-@SpringBootTest(properties = {"concordat.defaults=2027", "spring.autoconfigure.exclude=" + Shop.JPA})
+@SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
 @ConcordatTest
 @DirtiesContext
 @Tag("long")
@@ -140,6 +142,41 @@ class JmsIT {
 
         assertThat(Stream.generate(() -> jms.receiveAndConvert(queue)).limit(4)).containsOnly("committed");
         assertThat(concordat.publishedMessages()).hasSize(4);
+    }
+
+    @Test
+    void keepsTheOptionsOfAJmsClient(@Autowired JmsClient client) throws JMSException {
+        long start = System.currentTimeMillis();
+        work.both(() -> client.destination(queue)
+                .withPriority(7)
+                .withTimeToLive(600_000)
+                .withDeliveryDelay(200)
+                .withDeliveryPersistent(false)
+                .send("text"));
+
+        Message received = Objects.requireNonNull(jms.receive(queue));
+        assertThat(received.getStringProperty(OutboxHeaders.MESSAGE_ID)).isNotNull();
+        assertThat(received.getJMSPriority()).isEqualTo(7);
+        assertThat(received.getJMSExpiration() - 600_000).isBetween(start, System.currentTimeMillis());
+        assertThat(received.getJMSDeliveryTime()).isGreaterThanOrEqualTo(start + 200);
+        assertThat(received.getJMSDeliveryMode()).isEqualTo(DeliveryMode.NON_PERSISTENT);
+    }
+
+    @Test
+    void rejectsAJmsClientThatBypassesTheOutbox(@Autowired JmsClient client, @Autowired ConnectionFactory factory) {
+        // With an option, the client copies the template. Outside a transaction, that copy is connected to the broker.
+        for (JmsClient.OperationSpec direct : List.of(
+                JmsClient.create(factory).destination(queue),
+                client.destination(queue).withPriority(7))) {
+            assertThatThrownBy(() -> work.both(() -> {
+                        client.destination(queue).withPriority(7).send("stored");
+                        direct.send("direct");
+                    }))
+                    .hasMessageContaining("bypass the outbox");
+        }
+        work.both(() -> client.destination(queue).send("committed"));
+
+        assertThat(jms.receiveAndConvert(queue)).isEqualTo("committed");
     }
 
     @Test
