@@ -59,7 +59,6 @@ class AotIT {
                     "--concordat.coordinator.urls=" + coordinator.url(),
                     "--concordat.await-completion=20s",
                     "--concordat.defaults=2027",
-                    "--concordat.single-transaction=false",
                     "--concordat.outbox.enabled=off",
                     "--concordat.one-phase-commit=on");
 
@@ -85,7 +84,11 @@ class AotIT {
     @Test
     void startsWithADriverButNoDatabase(@TempDir Path directory) throws Exception {
         Build.Exit exit = Build.process(GatewayApplication.class, directory)
-                .run(AOT, "--spring.application.name=gateway", "--concordat.coordinator.urls=" + ClosedPort.URL);
+                .run(
+                        AOT,
+                        "--spring.application.name=gateway",
+                        "--concordat.defaults=2027",
+                        "--concordat.coordinator.urls=" + ClosedPort.URL);
 
         assertThat(exit.output()).contains("dataSources=0");
     }
@@ -118,7 +121,7 @@ class AotIT {
             })
     void trainsWithSettingsThatOnlyADeploymentSatisfies(String settings) throws Exception {
         String arguments = "--spring.application.name=orders --spring.datasource.url=${DATABASE}"
-                + " --spring.datasource.driver-class-name=org.postgresql.Driver"
+                + " --spring.datasource.driver-class-name=org.postgresql.Driver --concordat.defaults=2027"
                 + (" " + settings).replace(" ", " --concordat.").replace("CLOSED", ClosedPort.URL);
 
         Build.Exit exit = build.run(TRAINING, arguments.split(" "));
