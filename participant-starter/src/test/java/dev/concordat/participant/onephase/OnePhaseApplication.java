@@ -28,6 +28,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A service with one database and one-phase commit, which writes by JDBC and JPA. */
@@ -40,7 +41,8 @@ class OnePhaseApplication {
 
     final Set<BranchKey> committed = ConcurrentHashMap.newKeySet();
 
-    static ConfigurableApplicationContext start(StubCoordinator coordinator, Database database, String url) {
+    static ConfigurableApplicationContext start(
+            StubCoordinator coordinator, Database database, String url, String defaults) {
         String excluded = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                 .filter(name -> !name.matches(USED))
                 .collect(Collectors.joining(","));
@@ -54,6 +56,7 @@ class OnePhaseApplication {
                         "--spring.datasource.username=" + database.user(),
                         "--spring.datasource.password=" + database.password(),
                         "--spring.datasource.hikari.minimum-idle=0",
+                        "--concordat.defaults=" + defaults,
                         "--concordat.one-phase-commit=true",
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),
@@ -118,13 +121,26 @@ class OnePhaseApplication {
             work.run();
         }
 
-        @GlobalTransactional(prepare = Prepare.ON_REQUEST)
+        @GlobalTransactional
+        @Transactional(propagation = Propagation.SUPPORTS)
         public void conversation(Runnable work) {
             work.run();
         }
 
-        @GlobalTransactional
-        public void global(Runnable work) {
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        public void early(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        @Transactional
+        public void earlyJdbc(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        @Transactional("jpa")
+        public void earlyJpa(Runnable work) {
             work.run();
         }
 

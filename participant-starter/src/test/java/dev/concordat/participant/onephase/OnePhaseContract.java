@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
@@ -31,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,6 +60,7 @@ abstract class OnePhaseContract {
     final JdbcTemplate jdbc;
     final JdbcTemplate plain;
     final FaultyLink link;
+    final Database database;
     private final ConfigurableApplicationContext context;
     private final EntityManager entities;
     private final String commitMarker;
@@ -68,16 +72,19 @@ abstract class OnePhaseContract {
     enum Style {
         JDBC,
         JPA,
-        CONVERSATION
+        CONVERSATION,
+        EARLY_JDBC,
+        EARLY_JPA
     }
 
     /** {@code commitMarker} is a text that only the request with the COMMIT contains. */
     OnePhaseContract(Database database, String commitMarker) throws IOException {
+        this.database = database;
         this.commitMarker = commitMarker;
         plain = new JdbcTemplate(JdbcFixture.dataSource(database));
         plain.execute("create table Letter (id bigint primary key, text varchar(64))");
         link = new FaultyLink(database);
-        context = OnePhaseApplication.start(coordinator, database, link.url());
+        context = OnePhaseApplication.start(coordinator, database, link.url(), "2027");
         methods = context.getBean(OnePhaseApplication.Methods.class);
         jdbc = context.getBean(JdbcTemplate.class);
         entities = SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
@@ -105,7 +112,11 @@ abstract class OnePhaseContract {
     }
 
     void insert() {
-        jdbc.update("insert into Letter (id, text) values (?, 'a')", ids.incrementAndGet());
+        insertWith(jdbc);
+    }
+
+    void insertWith(JdbcTemplate template) {
+        template.update("insert into Letter (id, text) values (?, 'a')", ids.incrementAndGet());
     }
 
     long rows() {
@@ -116,7 +127,7 @@ abstract class OnePhaseContract {
     /** Writes one row, and runs {@code more} in the same local transaction. */
     void write(Style style, Runnable more) {
         Runnable work = () -> {
-            if (style == Style.JPA) {
+            if (style == Style.JPA || style == Style.EARLY_JPA) {
                 entities.persist(new Letter(ids.incrementAndGet(), "a"));
             } else {
                 insert();
@@ -127,6 +138,8 @@ abstract class OnePhaseContract {
             case JDBC -> methods.jdbc(work);
             case JPA -> methods.jpa(work);
             case CONVERSATION -> methods.conversation(() -> methods.local(work));
+            case EARLY_JDBC -> methods.earlyJdbc(work);
+            case EARLY_JPA -> methods.earlyJpa(work);
         }
     }
 
@@ -194,11 +207,12 @@ abstract class OnePhaseContract {
         assertThat(coordinator.decisions()).isEmpty();
     }
 
-    @Test
-    void commitThatArrivesAfterTheReportedAbortFails() throws InterruptedException {
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void commitThatArrivesAfterTheReportedAbortFails(Style style) throws InterruptedException {
         link.arm(OnePhase.FENCE_BRANCH, FaultyLink.Fault.DELAY_REQUEST);
 
-        assertThatThrownBy(() -> write(Style.JDBC, this::recordStatus))
+        assertThatThrownBy(() -> write(style, this::recordStatus))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertThat(link.release()).isTrue();
@@ -224,7 +238,10 @@ abstract class OnePhaseContract {
                 .isInstanceOf(UnknownOutcomeException.class)
                 .hasMessageContaining("concordat_fence");
         assertThat(counted("unknown")).isEqualTo(before + 1);
-        assertThat(statuses).isEmpty();
+        // Only a synchronization of the method's own local transaction runs without an outcome.
+        assertThat(statuses)
+                .isEqualTo(
+                        style == Style.CONVERSATION ? List.of() : List.of(TransactionSynchronization.STATUS_UNKNOWN));
         assertThat(coordinator.decisions()).isEmpty();
     }
 
@@ -245,14 +262,15 @@ abstract class OnePhaseContract {
             methods.jdbc(this::insert);
             assertThat(rows()).isZero();
         };
-        context.getBean(GlobalTransactionTemplate.class).execute(transaction -> {
-            work.run();
-            return true;
-        });
+        context.getBean(GlobalTransactionTemplate.class)
+                .execute(GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_RETURN), transaction -> {
+                    work.run();
+                    return true;
+                });
         assertCommittedInTwoPhases(1);
         reset();
 
-        methods.global(work);
+        methods.early(work);
 
         assertCommittedInTwoPhases(1);
     }
@@ -288,29 +306,31 @@ abstract class OnePhaseContract {
         assertCommittedInTwoPhases(1);
     }
 
-    @Test
-    void takesTwoPhasesWithALock() {
-        write(Style.JDBC, () -> BranchScope.current().orElseThrow().branches().requireDecision());
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void takesTwoPhasesWithALock(Style style) {
+        write(style, () -> BranchScope.current().orElseThrow().branches().requireDecision());
 
         assertCommittedInTwoPhases(1);
     }
 
     @Test
     void includesATaskThatWritesAfterTheLocalCommit() {
-        write(Style.JDBC, () -> {
+        write(Style.EARLY_JDBC, () -> {
             BranchRegistry registry = BranchScope.current().orElseThrow().branches();
-            new Thread(GlobalTransactionContext.wrap(() -> {
-                        await().atMost(LIMIT).until(() -> registry.workCount() > 0 || registry.isSealed());
-                        methods.local(this::insert);
-                    }))
-                    .start();
+            Executor threadPerTask = task -> new Thread(task).start();
+            GlobalTransactionContext.wrap(threadPerTask).execute(() -> {
+                await().atMost(LIMIT).until(() -> registry.workCount() > 0 || registry.isSealed());
+                methods.local(this::insert);
+            });
         });
 
         assertCommittedInTwoPhases(2);
     }
 
-    @Test
-    void callbackOnTheCommittingThreadCanStillAbort() {
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void callbackOnTheCommittingThreadCanStillAbort(Style style) {
         TransactionSynchronization failing = new TransactionSynchronization() {
             @Override
             public void suspend() {}
@@ -321,8 +341,7 @@ abstract class OnePhaseContract {
             }
         };
 
-        assertThatThrownBy(() ->
-                        write(Style.JDBC, () -> TransactionSynchronizationManager.registerSynchronization(failing)))
+        assertThatThrownBy(() -> write(style, () -> TransactionSynchronizationManager.registerSynchronization(failing)))
                 .hasMessage("late");
 
         assertThat(rows()).isZero();
@@ -370,9 +389,9 @@ abstract class OnePhaseContract {
     }
 
     /** Returns how many more round trips than a local transaction a one-phase commit takes. */
-    int extraRoundTrips() {
+    int extraRoundTrips(Style style) {
         int local = link.roundTrips(() -> methods.local(this::insert));
         assertThat(local).isPositive();
-        return link.roundTrips(() -> methods.jdbc(this::insert)) - local;
+        return link.roundTrips(() -> write(style, () -> {})) - local;
     }
 }

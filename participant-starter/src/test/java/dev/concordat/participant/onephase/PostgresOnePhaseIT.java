@@ -3,11 +3,15 @@ package dev.concordat.participant.onephase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.protocol.internal.OnePhase;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests one-phase commit in PostgreSQL. */
 class PostgresOnePhaseIT extends OnePhaseContract {
@@ -16,49 +20,73 @@ class PostgresOnePhaseIT extends OnePhaseContract {
         super(PostgresServer.shared().createDatabase(), OnePhase.FENCE_BRANCH);
     }
 
-    @Test
-    void takesAsManyRoundTripsAsALocalTransaction() {
-        assertThat(extraRoundTrips()).isZero();
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void commitTakesAsManyRoundTripsAsALocalOne(Style style) {
+        assertCommitAddsNoRoundTrip(style);
+    }
+
+    /** A conversation takes one to open its branch. */
+    private void assertCommitAddsNoRoundTrip(Style style) {
+        assertThat(extraRoundTrips(style)).isEqualTo(style == Style.JDBC ? 1 : 0);
     }
 
     @Test
-    void deferredConstraintFailsAsInALocalTransaction() {
-        plain.execute("create table seat (n int unique deferrable initially deferred)");
+    void commitsInAServiceWithoutDefaults() {
+        try (var other = OnePhaseApplication.start(coordinator, database, database.url(), "")) {
+            other.getBean(OnePhaseApplication.Methods.class).jdbc(() -> insertWith(other.getBean(JdbcTemplate.class)));
+        }
 
-        assertThatThrownBy(() -> write(Style.JDBC, () -> jdbc.update("insert into seat values (1), (1)")))
-                .isInstanceOf(DataIntegrityViolationException.class);
+        assertThat(rows()).isOne();
+        assertThat(coordinator.decisions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void deferredConstraintFailsTheCommit(Style style) {
+        plain.execute("create table if not exists seat (n int unique deferrable initially deferred)");
+
+        assertThatThrownBy(() -> write(style, () -> jdbc.update("insert into seat values (1), (1)")))
+                .isInstanceOf(
+                        style == Style.JDBC
+                                ? GlobalTransactionAbortedException.class
+                                : DataIntegrityViolationException.class)
+                .hasMessageContaining("seat_n_key");
 
         assertThat(rows()).isZero();
         assertThat(coordinator.decisions()).isEmpty();
     }
 
     /** A plain COMMIT would roll back without an error. */
-    @Test
-    void swallowedStatementFailureIsNotReportedAsACommit() {
-        assertSwallowedFailureAborts();
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void swallowedStatementFailureIsNotReportedAsACommit(Style style) {
+        assertSwallowedFailureAborts(style);
     }
 
-    private void assertSwallowedFailureAborts() {
-        assertThatThrownBy(() -> write(Style.JDBC, () -> assertThatThrownBy(() -> jdbc.execute("select 1 / 0"))))
-                .hasStackTraceContaining("current transaction is aborted");
+    private void assertSwallowedFailureAborts(Style style) {
+        assertThatThrownBy(() -> write(style, () -> assertThatThrownBy(() -> jdbc.execute("select 1 / 0"))))
+                .hasStackTraceContaining(
+                        style == Style.JDBC ? "had failed, so it was rolled back" : "current transaction is aborted");
 
         assertThat(rows()).isZero();
     }
 
     /** The driver prepares a statement at the server on its fifth execution. */
-    @Test
-    void commitThatTheServerHasPreparedBehavesLikeTheFirst() {
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void commitThatTheServerHasPreparedBehavesLikeTheFirst(Style style) {
         for (int i = 0; i < 8; i++) {
-            methods.jdbc(this::insert);
+            write(style, () -> {});
         }
         assertThat(jdbc.queryForList("select statement from pg_prepared_statements", String.class))
                 .anyMatch(sql -> sql.contains("concordat_fence"));
         reset();
 
-        assertSwallowedFailureAborts();
-        assertThat(extraRoundTrips()).isZero();
+        assertSwallowedFailureAborts(style);
+        assertCommitAddsNoRoundTrip(style);
         reset();
-        write(Style.JDBC, () -> jdbc.execute("deallocate all"));
+        write(style, () -> jdbc.execute("deallocate all"));
         assertThat(rows()).isOne();
     }
 }

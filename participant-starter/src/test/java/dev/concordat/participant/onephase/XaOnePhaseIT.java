@@ -6,7 +6,8 @@ import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests one-phase commit in MariaDB or MySQL. */
 @Tag("long")
@@ -17,9 +18,13 @@ class XaOnePhaseIT extends OnePhaseContract {
         super(MySqlDriver.MARIADB.of(MySqlServer.shared().createDatabase()), " one phase");
     }
 
-    /** XA START; MySQL also takes one each for the fence row and XA END. */
-    @Test
-    void addsOnlyTheRoundTripsOfXa() {
-        assertThat(extraRoundTrips()).isLessThanOrEqualTo(MySqlServer.shared().isMariaDb() ? 1 : 3);
+    /** XA START; MySQL also takes one each for the fence row and XA END, and two for strict mode's check. */
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "EARLY_JDBC"})
+    void addsOnlyTheRoundTripsOfXa(Style style) {
+        // A conversation also inserts and deletes the row that names its holder.
+        int onMySql = style == Style.JDBC ? 7 : 5;
+        assertThat(extraRoundTrips(style))
+                .isLessThanOrEqualTo(MySqlServer.shared().isMariaDb() ? 1 : onMySql);
     }
 }
