@@ -10,12 +10,15 @@ import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.VotingRounds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -27,7 +30,7 @@ import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** Tests global transactions with early prepare from the initiator's side. */
+/** Tests global transactions from the initiator's side. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InitiatorIT {
 
@@ -41,11 +44,11 @@ class InitiatorIT {
 
     @BeforeAll
     void start() {
-        hotel = RunningNotes.start("hotel", coordinator, RunningNotes.EARLY_PREPARE);
+        hotel = RunningNotes.start("hotel", coordinator);
         travel = RunningNotes.start(
                 "travel",
                 coordinator,
-                RunningNotes.EARLY_PREPARE,
+                "concordat.participant.requires-new=independent",
                 "spring.http.serviceclient.hotel.base-url=" + hotel.url(""));
         journeys = travel.bean(Journeys.class);
         notes = travel.bean(Notes.class);
@@ -65,6 +68,7 @@ class InitiatorIT {
         travel.clear();
         hotel.clear();
         coordinator.reset();
+        coordinator.respondWith(new VotingRounds(Map.of("travel", travel, "hotel", hotel)));
         stranger.reset();
     }
 
@@ -80,7 +84,7 @@ class InitiatorIT {
             assertThat(request.path()).endsWith("/commit");
             assertThat(request.body())
                     .contains("\"branch\":\"1\",\"participant\":\"travel\",\"vote\":\"prepared\"")
-                    .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
+                    .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"instance\":")
                     .contains("\"await\":\"decision\"")
                     .doesNotContain("null");
         });
@@ -94,7 +98,7 @@ class InitiatorIT {
         journeys.run(() -> {
             notes.readInTransaction();
             notes.readOnly();
-            callHotel("/read");
+            callHotel("/read-only");
             callHotel("/idle");
         });
 
@@ -253,7 +257,7 @@ class InitiatorIT {
                 .isInstanceOf(HttpClientErrorException.Conflict.class);
 
         assertThat(coordinator.decisions()).isEmpty();
-        assertThat(hotel.prepared()).isEmpty();
+        assertThat(hotel.unfinished()).isEmpty();
     }
 
     @Test
@@ -261,23 +265,20 @@ class InitiatorIT {
         assertThatThrownBy(() -> journeys.run(() -> notes.writeAndSwallowAnError("trip")))
                 .isInstanceOfAny(TransactionException.class, DataAccessException.class);
 
-        assertThat(travel.prepared()).isEmpty();
+        assertThat(travel.unfinished()).isEmpty();
         assertThat(coordinator.decisions())
                 .allSatisfy(request -> assertThat(request.path()).endsWith("/abort"));
     }
 
     @Test
-    void swallowedRefusalMarksTheTransactionRollbackOnly() {
+    void deferredConstraintAbortsAtTheCommit() {
         assertThatThrownBy(() -> journeys.run(() -> {
                     callHotel("/write/room");
-                    try {
-                        notes.writeViolatingDeferred("twice");
-                    } catch (RuntimeException swallowed) {
-                        assertThat(swallowed).isNotNull();
-                    }
+                    notes.writeViolatingDeferred("twice");
                 }))
                 .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> assertThat(thrown.reason())
                         .isEqualTo("vote-refused"));
+        assertThat(hotel.unfinished()).isEmpty();
     }
 
     @Test
@@ -285,7 +286,7 @@ class InitiatorIT {
         assertThatThrownBy(() -> journeys.run(() -> {
                     notes.writeWithIndependentAudit("trip", () -> notes.audit("audit"));
                     assertThat(travel.notes()).containsExactly("audit");
-                    assertThat(travel.prepared()).hasSize(1);
+                    assertThat(travel.unfinished()).hasSize(1);
                     throw new IllegalStateException("abort");
                 }))
                 .hasMessage("abort");
@@ -305,7 +306,7 @@ class InitiatorIT {
                     notes.write("late");
                 }))
                 .isInstanceOf(BranchRefusedException.class);
-        assertThat(travel.prepared()).isEmpty();
+        assertThat(travel.unfinished()).isEmpty();
     }
 
     @Test
@@ -364,6 +365,97 @@ class InitiatorIT {
         assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.body())
                 .contains("\"branch\":\"1\",\"participant\":\"hotel\"")
                 .contains("\"branch\":\"1.1\",\"participant\":\"travel\""));
+    }
+
+    /** Each local transaction votes when it ends. */
+    @Nested
+    class EarlyPrepare {
+
+        @Test
+        void transferTakesOneCoordinatorRequestAndOnePreparePerBranch() throws Exception {
+            journeys.runWithEarlyPrepare(() -> {
+                notes.write("trip");
+                callHotel("/write/room");
+                assertThat(coordinator.decisions()).isEmpty();
+            });
+
+            assertThat(coordinator.decisions()).singleElement().satisfies(request -> {
+                assertThat(request.path()).endsWith("/commit");
+                assertThat(request.body())
+                        .contains("\"branch\":\"1\",\"participant\":\"travel\",\"vote\":\"prepared\"")
+                        .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
+                        .contains("\"await\":\"decision\"")
+                        .doesNotContain("null");
+            });
+            assertThat(travel.prepared()).hasSize(1);
+            assertThat(hotel.prepared()).hasSize(1);
+            assertThat(GlobalTransactionContext.current()).isEmpty();
+        }
+
+        @Test
+        void aFailureAbortsAndNamesEveryBranch() {
+            assertThatThrownBy(() -> journeys.runWithEarlyPrepare(() -> {
+                        notes.write("trip");
+                        callHotel("/write/room");
+                        throw new IllegalStateException("changed my mind");
+                    }))
+                    .hasMessage("changed my mind");
+
+            assertThat(coordinator.decisions()).singleElement().satisfies(request -> {
+                assertThat(request.path()).endsWith("/abort");
+                assertThat(request.body()).contains("\"branch\":\"1\"").contains("\"branch\":\"2\"");
+            });
+        }
+
+        @Test
+        void readOnlyTransactionSendsNoRequest() throws Exception {
+            journeys.runWithEarlyPrepare(() -> {
+                notes.readInTransaction();
+                notes.readOnly();
+                callHotel("/read");
+                callHotel("/idle");
+            });
+
+            assertThat(coordinator.decisions()).isEmpty();
+        }
+
+        @Test
+        void swallowedRefusalMarksTheTransactionRollbackOnly() {
+            assertThatThrownBy(() -> journeys.runWithEarlyPrepare(() -> {
+                        callHotel("/write/room");
+                        try {
+                            notes.writeViolatingDeferred("twice");
+                        } catch (RuntimeException swallowed) {
+                            assertThat(swallowed).isNotNull();
+                        }
+                    }))
+                    .isInstanceOfSatisfying(
+                            GlobalTransactionAbortedException.class,
+                            thrown -> assertThat(thrown.reason()).isEqualTo("vote-refused"));
+        }
+
+        @Test
+        void aSwallowedSqlErrorNeverBecomesAVote() {
+            assertThatThrownBy(() -> journeys.runWithEarlyPrepare(() -> notes.writeAndSwallowAnError("trip")))
+                    .isInstanceOfAny(TransactionException.class, DataAccessException.class);
+
+            assertThat(travel.unfinished()).isEmpty();
+            assertThat(coordinator.decisions())
+                    .allSatisfy(request -> assertThat(request.path()).endsWith("/abort"));
+        }
+
+        @Test
+        void requiresNewCommitsIndependentlyOfTheBranch() {
+            assertThatThrownBy(() -> journeys.runWithEarlyPrepare(() -> {
+                        notes.writeWithIndependentAudit("trip", () -> notes.audit("audit"));
+                        assertThat(travel.notes()).containsExactly("audit");
+                        assertThat(travel.prepared()).hasSize(1);
+                        throw new IllegalStateException("abort");
+                    }))
+                    .hasMessage("abort");
+
+            assertThat(travel.notes()).containsExactly("audit");
+        }
     }
 
     private void callHotel(String path) {

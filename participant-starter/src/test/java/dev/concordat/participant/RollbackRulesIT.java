@@ -135,15 +135,14 @@ class RollbackRulesIT {
 
     @BeforeAll
     void start() {
-        allExceptions = start(AllExceptions.class, "all");
-        ownRules = start(OwnRules.class, "own");
-        single = start(Plain.class, "single", "concordat.single-transaction=true");
+        // With the recommended settings, every exception aborts whatever these two configure.
+        allExceptions = start(AllExceptions.class, "all", RunningNotes.EARLY_PREPARE);
+        ownRules = start(OwnRules.class, "own", RunningNotes.EARLY_PREPARE);
+        single = start(Plain.class, "single");
     }
 
     private RunningNotes start(Class<?> application, String name, String... properties) {
-        String[] all = Stream.concat(Stream.of(RunningNotes.EARLY_PREPARE), Stream.of(properties))
-                .toArray(String[]::new);
-        return RunningNotes.start(application, PostgresServer.shared().createDatabase(), name, coordinator, all);
+        return RunningNotes.start(application, PostgresServer.shared().createDatabase(), name, coordinator, properties);
     }
 
     @AfterAll
@@ -278,7 +277,7 @@ class RollbackRulesIT {
 
     @Test
     void caughtUndeclaredExceptionOfAnInterceptorEndsItsCall() {
-        RestClient client = ownRules.bean(RestClient.class)
+        RestClient client = single.bean(RestClient.class)
                 .mutate()
                 .requestInterceptor((request, body, execution) -> {
                     throw Closing.<RuntimeException>rethrow(new ParseException("no token", 0));
@@ -288,14 +287,18 @@ class RollbackRulesIT {
                         client.post().uri(ownRules.url("/swallow")).retrieve().toBodilessEntity())
                 .isInstanceOf(ParseException.class);
 
-        assertThatThrownBy(() -> ownRules.bean(Journeys.class).run(calling))
+        assertThatThrownBy(() -> single.bean(Journeys.class).run(calling))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContainingAll("lost-call", "ParseException");
     }
 
     @Test
     void caughtExceptionOfAJoiningMethodAborts() {
-        Journeys journeys = allExceptions.bean(Journeys.class);
+        List.of(single, allExceptions).forEach(RollbackRulesIT::assertCaughtExceptionAborts);
+    }
+
+    private static void assertCaughtExceptionAborts(RunningNotes application) {
+        Journeys journeys = application.bean(Journeys.class);
         Work failing = () -> {
             throw new IOException();
         };
@@ -303,9 +306,9 @@ class RollbackRulesIT {
         assertThatThrownBy(() -> journeys.run(
                         () -> assertThatThrownBy(() -> journeys.run(failing)).isInstanceOf(IOException.class)))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
-        assertThatThrownBy(() -> journeys.run(() -> assertThatThrownBy(
-                                () -> execute(allExceptions, GlobalTransactionOptions.DEFAULTS, failing))
-                        .isInstanceOf(IOException.class)))
+        assertThatThrownBy(() -> journeys.run(
+                        () -> assertThatThrownBy(() -> execute(application, GlobalTransactionOptions.DEFAULTS, failing))
+                                .isInstanceOf(IOException.class)))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
     }
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.jpa.EntityManagerFactoryBuilder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -47,7 +49,6 @@ class SecondLevelCacheIT {
         app = RunningNotes.start(
                 "app",
                 coordinator,
-                RunningNotes.EARLY_PREPARE,
                 "concordat.one-phase-commit=true",
                 JPA + "jakarta.persistence.sharedCache.mode=ALL",
                 JPA + "hibernate.cache.use_second_level_cache=true",
@@ -79,12 +80,22 @@ class SecondLevelCacheIT {
         return app.bean(EntityManagerFactory.class).getCache().contains(Letter.class, id);
     }
 
-    private static void write(long id, String text) throws Exception {
+    private static void write(Prepare prepare, long id, String text) {
         TransactionTemplate local = app.bean(TransactionTemplate.class);
         Letters letters = app.bean(Letters.class);
-        app.bean(Journeys.class)
-                .run(() -> local.executeWithoutResult(status -> letters.findById(id)
+        inTwoPhases(
+                prepare,
+                () -> local.executeWithoutResult(status -> letters.findById(id)
                         .ifPresentOrElse(found -> found.setText(text), () -> letters.save(new Letter(id, text)))));
+    }
+
+    /** Reading the id rules out a one-phase commit. */
+    private static void inTwoPhases(Prepare prepare, Runnable work) {
+        app.bean(GlobalTransactionTemplate.class)
+                .execute(GlobalTransactionOptions.DEFAULTS.withPrepare(prepare), transaction -> {
+                    work.run();
+                    return transaction.id();
+                });
     }
 
     private void order(String order) {
@@ -98,39 +109,43 @@ class SecondLevelCacheIT {
         assertThat(isCached(1)).isTrue();
     }
 
-    @Test
-    void preparedChangesAreInvisibleAndLeaveNoTraceAfterAnAbort() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ON_RETURN"})
+    void preparedChangesAreInvisibleAndLeaveNoTraceAfterAnAbort(Prepare prepare) {
         givenCachedRow();
 
-        write(1, "new");
+        write(prepare, 1, "new");
         assertThat(text(1)).isEqualTo("old");
         order("abort");
 
         await().atMost(WAIT_LIMIT).until(() -> text(1).equals("old"));
     }
 
-    @Test
-    void valueReadBeforeTheCommitIsNotServedAfterIt() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ON_RETURN"})
+    void valueReadBeforeTheCommitIsNotServedAfterIt(Prepare prepare) {
         givenCachedRow();
 
-        write(1, "new");
+        write(prepare, 1, "new");
         assertThat(text(1)).isEqualTo("old");
         order("commit");
 
         await().atMost(WAIT_LIMIT).until(() -> text(1).equals("new"));
     }
 
-    @Test
-    void newEntityIsVisibleAfterTheCommit() throws Exception {
-        write(1, "new");
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ON_RETURN"})
+    void newEntityIsVisibleAfterTheCommit(Prepare prepare) {
+        write(prepare, 1, "new");
         assertThat(text(1)).isEqualTo("none");
         order("commit");
 
         await().atMost(WAIT_LIMIT).until(() -> text(1).equals("new"));
     }
 
-    @Test
-    void registeredFactoryThatIsNotABeanHidesPreparedChanges() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ON_RETURN"})
+    void registeredFactoryThatIsNotABeanHidesPreparedChanges(Prepare prepare) {
         LocalContainerEntityManagerFactoryBean builder = app.bean(EntityManagerFactoryBuilder.class)
                 .dataSource(app.bean(DataSource.class))
                 .packages(Letter.class)
@@ -146,8 +161,9 @@ class SecondLevelCacheIT {
             EntityManager shared = SharedEntityManagerCreator.createSharedEntityManager(factory);
             TransactionTemplate local = new TransactionTemplate(new JpaTransactionManager(factory));
 
-            app.bean(Journeys.class)
-                    .run(() -> local.executeWithoutResult(
+            inTwoPhases(
+                    prepare,
+                    () -> local.executeWithoutResult(
                             status -> shared.find(Letter.class, 1L).setText("new")));
 
             assertThat(shared.find(Letter.class, 1L).getText()).isEqualTo("old");

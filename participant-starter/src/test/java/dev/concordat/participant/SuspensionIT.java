@@ -9,8 +9,6 @@ import dev.concordat.participant.testapp.Parcel;
 import dev.concordat.participant.testapp.Parcels;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Objects;
@@ -20,6 +18,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -39,7 +38,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 class SuspensionIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final Database database = PostgresServer.shared().createDatabase();
     private RunningNotes app;
     private Journeys journeys;
     private Notes notes;
@@ -48,11 +46,14 @@ class SuspensionIT {
 
     @BeforeAll
     void start() {
+        startWith("concordat.participant.requires-new=independent");
+    }
+
+    private void startWith(String setting) {
         app = RunningNotes.start(
-                database,
                 "app",
                 coordinator,
-                RunningNotes.EARLY_PREPARE,
+                setting,
                 "spring.datasource.hikari.auto-commit=false",
                 "spring.jpa.properties.hibernate.connection.provider_disables_autocommit=true");
         app.execute("create table parcel (id bigint primary key, version bigint not null, text text)");
@@ -101,7 +102,7 @@ class SuspensionIT {
                 .hasMessage("no");
 
         assertThat(app.notes()).containsExactly("audit");
-        assertThat(app.prepared()).isEmpty();
+        assertThat(app.unfinished()).isEmpty();
     }
 
     @Test
@@ -114,7 +115,7 @@ class SuspensionIT {
                 .hasMessage("no");
 
         assertThat(app.notes()).containsExactly("audit");
-        assertThat(app.prepared()).as("the trip, which is to be aborted").hasSize(1);
+        assertThat(app.unfinished()).isEmpty();
     }
 
     @Test
@@ -122,7 +123,7 @@ class SuspensionIT {
         journeys.run(() -> notes.auditBy(() -> notes.write("audit")));
 
         assertThat(app.notes()).containsExactly("audit");
-        assertThat(app.prepared()).isEmpty();
+        assertThat(app.unfinished()).isEmpty();
     }
 
     @Test
@@ -161,39 +162,18 @@ class SuspensionIT {
         });
 
         assertThat(app.query("select count(*) from int_lock")).containsExactly("0");
-        assertThat(app.prepared()).isEmpty();
+        assertThat(app.unfinished()).isEmpty();
     }
 
     @Test
-    void requiresNewInAnAfterCommitCallbackIsABranch() throws Exception {
-        journeys.run(() -> outer.executeWithoutResult(status -> {
-            notes.read();
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public int getOrder() {
-                    return 0;
-                }
-
-                @Override
-                public void afterCommit() {
-                    notes.audit("after");
-                }
-            });
-        }));
-
-        assertThat(app.notes()).isEmpty();
-        assertThat(app.prepared()).hasSize(1);
-    }
-
-    @Test
-    void manualTransactionAlongsideABranchIsASeparateBranch() throws Exception {
+    void manualTransactionAlongsideABranchParticipates() throws Exception {
         journeys.run(() -> outer.executeWithoutResult(status -> {
             notes.write("spring");
             byHand("hand");
         }));
 
         assertThat(app.notes()).isEmpty();
-        assertThat(app.prepared()).hasSize(2);
+        assertThat(app.commitPrepared()).containsExactly("hand", "spring");
     }
 
     private void byHand(String text) {
@@ -225,19 +205,7 @@ class SuspensionIT {
                     notes.read();
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
-                .hasMessageContaining("rolled back");
-    }
-
-    @Test
-    void readOutsideALocalTransactionDoesNotAbortAConversation() {
-        journeys.inConversation(() -> {
-            notes.read();
-            notes.write("trip");
-            assertThat(notes.read()).containsExactly("trip");
-        });
-
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/commit"));
+                .hasMessageContaining("(rolled-back)");
     }
 
     @Test
@@ -253,42 +221,12 @@ class SuspensionIT {
     }
 
     @Test
-    void savingTwiceWithoutALocalTransactionIsExplained() {
-        Parcels parcels = app.bean(Parcels.class);
-        assertThatThrownBy(() -> journeys.run(() -> {
-                    Parcel saved = parcels.save(new Parcel("first"));
-                    saved.setText("second");
-                    parcels.save(saved);
-                }))
-                .isInstanceOf(BranchRefusedException.class)
-                .hasMessageContaining("put @Transactional on the method")
-                .hasMessageContaining("parcel");
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/abort"));
-    }
-
-    @Test
-    void updatingTwiceWithoutALocalTransactionIsExplained() {
-        Parcels parcels = app.bean(Parcels.class);
-        AtomicReference<Parcel> stored = new AtomicReference<>(parcels.save(new Parcel("first")));
-        assertThatThrownBy(() -> journeys.run(() -> {
-                    stored.get().setText("second");
-                    stored.set(parcels.save(stored.get()));
-                    stored.get().setText("third");
-                    parcels.save(stored.get());
-                }))
-                .isInstanceOf(BranchRefusedException.class)
-                .hasMessageContaining("put @Transactional on the method")
-                .hasMessageContaining("parcel");
-    }
-
-    @Test
     void unpreparableWorkIsExplainedThroughJpa() {
         assertThatThrownBy(() -> journeys.run(() -> outer.executeWithoutResult(status -> {
                     notes.write("x");
                     notes.tell();
                 })))
-                .hasRootCauseInstanceOf(org.postgresql.util.PSQLException.class)
+                .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasStackTraceContaining("it has used NOTIFY");
     }
 
@@ -297,5 +235,144 @@ class SuspensionIT {
         journeys.run(() -> requiresNew.executeWithoutResult(status -> {}));
 
         assertThat(coordinator.decisions()).isEmpty();
+    }
+
+    /** Each local transaction prepares when it ends, and its caller decides whether REQUIRES_NEW is independent. */
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    class WithoutDefaults {
+
+        @BeforeAll
+        void restart() {
+            app.close();
+            startWith(RunningNotes.EARLY_PREPARE);
+        }
+
+        @Test
+        void requiresNewInAnAfterCommitCallbackIsABranch() throws Exception {
+            journeys.run(() -> outer.executeWithoutResult(status -> {
+                notes.read();
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public int getOrder() {
+                        return 0;
+                    }
+
+                    @Override
+                    public void afterCommit() {
+                        notes.audit("after");
+                    }
+                });
+            }));
+
+            assertThat(app.notes()).isEmpty();
+            assertThat(app.prepared()).hasSize(1);
+        }
+
+        @Test
+        void savingTwiceWithoutALocalTransactionIsExplained() {
+            Parcels parcels = app.bean(Parcels.class);
+            assertThatThrownBy(() -> journeys.run(() -> {
+                        Parcel saved = parcels.save(new Parcel("first"));
+                        saved.setText("second");
+                        parcels.save(saved);
+                    }))
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasMessageContaining("put @Transactional on the method")
+                    .hasMessageContaining("parcel");
+            assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
+                    .endsWith("/abort"));
+        }
+
+        @Test
+        void updatingTwiceWithoutALocalTransactionIsExplained() {
+            Parcels parcels = app.bean(Parcels.class);
+            AtomicReference<Parcel> stored = new AtomicReference<>(parcels.save(new Parcel("first")));
+            assertThatThrownBy(() -> journeys.run(() -> {
+                        stored.get().setText("second");
+                        stored.set(parcels.save(stored.get()));
+                        stored.get().setText("third");
+                        parcels.save(stored.get());
+                    }))
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasMessageContaining("put @Transactional on the method")
+                    .hasMessageContaining("parcel");
+        }
+
+        @Test
+        void readOutsideALocalTransactionDoesNotAbortAConversation() {
+            journeys.inConversation(() -> {
+                notes.read();
+                notes.write("trip");
+                assertThat(notes.read()).containsExactly("trip");
+            });
+
+            assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
+                    .endsWith("/commit"));
+        }
+
+        @Test
+        void requiresNewSurvivesTheAbortEvenWithNothingToSuspend() {
+            assertThatThrownBy(() -> journeys.run(() -> {
+                        notes.write("trip");
+                        notes.audit("audit");
+                        throw new IllegalStateException("no");
+                    }))
+                    .hasMessage("no");
+
+            assertThat(app.notes()).containsExactly("audit");
+            assertThat(app.prepared()).as("the trip, which is to be aborted").hasSize(1);
+        }
+
+        @Test
+        void manualTransactionAlongsideABranchIsASeparateBranch() throws Exception {
+            journeys.run(() -> outer.executeWithoutResult(status -> {
+                notes.write("spring");
+                byHand("hand");
+            }));
+
+            assertThat(app.notes()).isEmpty();
+            assertThat(app.prepared()).hasSize(2);
+        }
+
+        @Test
+        void unpreparableWorkIsExplainedThroughJpa() {
+            assertThatThrownBy(() -> journeys.run(() -> outer.executeWithoutResult(status -> {
+                        notes.write("x");
+                        notes.tell();
+                    })))
+                    .hasRootCauseInstanceOf(org.postgresql.util.PSQLException.class)
+                    .hasStackTraceContaining("it has used NOTIFY");
+        }
+
+        @Test
+        void innerTransactionIsIndependentEvenIfItWritesFirst() throws Exception {
+            SuspensionIT.this.innerTransactionIsIndependentEvenIfItWritesFirst();
+        }
+
+        @Test
+        void requiresNewOnTheInitiatingMethodIsABranch() throws Exception {
+            SuspensionIT.this.requiresNewOnTheInitiatingMethodIsABranch();
+        }
+
+        @Test
+        void requiresNewOfATemplateIsABranchUnlessRunOutside() throws Exception {
+            SuspensionIT.this.requiresNewOfATemplateIsABranchUnlessRunOutside();
+        }
+
+        @Test
+        void readOutsideALocalTransactionDoesNotAbort() throws Exception {
+            SuspensionIT.this.readOutsideALocalTransactionDoesNotAbort();
+        }
+
+        @Test
+        void uncommittedWriteAbortsTheTransaction() {
+            SuspensionIT.this.uncommittedWriteAbortsTheTransaction();
+        }
+
+        @Test
+        void hibernateTableGeneratorStaysOutsideTheTransaction() throws Exception {
+            SuspensionIT.this.hibernateTableGeneratorStaysOutsideTheTransaction();
+        }
     }
 }

@@ -42,8 +42,7 @@ class WritesOutsideIT {
 
     @Test
     void eachWritingCallSiteIsLoggedOnceExceptDuringStartup(CapturedOutput output) throws Exception {
-        try (RunningNotes app = RunningNotes.start(
-                "app", coordinator, RunningNotes.EARLY_PREPARE, "logging.level.dev.concordat=info")) {
+        try (RunningNotes app = RunningNotes.start("app", coordinator, "logging.level.dev.concordat=info")) {
             Notes notes = app.bean(Notes.class);
             TransactionTemplate local = app.bean(TransactionTemplate.class);
             JdbcTemplate jdbc = app.bean(JdbcTemplate.class);
@@ -103,7 +102,6 @@ class WritesOutsideIT {
         try (RunningNotes app = RunningNotes.start(
                 "app",
                 coordinator,
-                RunningNotes.EARLY_PREPARE,
                 "concordat.participant.writes-outside=refuse",
                 "spring.datasource.hikari.auto-commit=" + autoCommit)) {
             Notes notes = app.bean(Notes.class);

@@ -36,6 +36,7 @@ class DatabaseConflictIT {
                                     "--spring.datasource.url=" + database.url(),
                                     "--spring.datasource.username=" + database.user(),
                                     "--spring.datasource.password=" + database.password(),
+                                    "--concordat.defaults=2027",
                                     "--concordat.coordinator.urls=" + coordinator.url(),
                                     "--concordat.participant.lease-ttl=1s")
                             .close())

@@ -18,6 +18,7 @@ import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.VotingRounds;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.net.URI;
@@ -26,12 +27,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
@@ -67,6 +70,8 @@ import reactor.core.scheduler.Schedulers;
 class CallsIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();
+    private RunningNotes recommended;
+    private RunningNotes withoutDefaults;
     private RunningNotes travel;
     private RunningNotes hotel;
     private Journeys journeys;
@@ -80,18 +85,31 @@ class CallsIT {
                 PostgresServer.shared().createDatabase(),
                 "hotel",
                 coordinator,
-                RunningNotes.EARLY_PREPARE);
-        travel = RunningNotes.start(
+                "concordat.participant.requires-new=join");
+        recommended = startTravel("concordat.defaults=2027");
+        withoutDefaults = startTravel(RunningNotes.EARLY_PREPARE);
+    }
+
+    private RunningNotes startTravel(String defaults) {
+        return RunningNotes.start(
                 CallsApplication.class,
                 PostgresServer.shared().createDatabase(),
                 "travel",
                 coordinator,
-                RunningNotes.EARLY_PREPARE,
+                defaults,
                 "concordat.propagation.hosts=127.0.0.1",
                 "concordat.propagation.excluded-hosts=http://localhost:" + hotel.port() + "/idle",
                 "hotel.url=" + hotel.url(""),
                 "spring.http.serviceclient.hotel.base-url=" + hotel.url(""),
                 "spring.http.serviceclient.hotel-reactive.base-url=" + hotel.url(""));
+    }
+
+    /** Selects the caller. The hotel always has the recommended settings, and follows its caller's rules. */
+    private void callFrom(RunningNotes caller) {
+        travel = caller;
+        travel.clear();
+        travel.bean(Rooms.class).startAgain();
+        coordinator.respondWith(new VotingRounds(Map.of("travel", travel, "hotel", hotel)));
         journeys = travel.bean(Journeys.class);
         notes = travel.bean(Notes.class);
         http = travel.bean(RestClient.class);
@@ -99,18 +117,18 @@ class CallsIT {
 
     @AfterAll
     void stop() {
-        travel.close();
+        recommended.close();
+        withoutDefaults.close();
         hotel.close();
         coordinator.close();
     }
 
     @BeforeEach
     void clear() {
-        travel.clear();
         hotel.clear();
         coordinator.reset();
         hotel.bean(Rooms.class).startAgain();
-        travel.bean(Rooms.class).startAgain();
+        callFrom(recommended);
     }
 
     @Nested
@@ -122,41 +140,13 @@ class CallsIT {
                 notes.write("trip");
                 assertThatThrownBy(() -> callHotel("/fail-once/room"))
                         .isInstanceOf(HttpServerErrorException.InternalServerError.class);
-                assertThat(hotel.prepared()).isEmpty();
+                assertThat(hotel.unfinished()).isEmpty();
                 callHotel("/fail-once/room");
             });
 
             assertThat(committed()).contains("\"branch\":\"3\"").doesNotContain("\"branch\":\"2\"");
             assertThat(hotel.prepared()).hasSize(1);
-            assertThat(hotel.fence()).containsExactly("2 tombstone");
-        }
-
-        @Test
-        void isRefusedIfAnotherRequestHasPreparedItsBranch() throws Exception {
-            RestClient repeating = travel.bean(RestClient.Builder.class)
-                    .requestInterceptor((request, body, execution) -> {
-                        // Another row, so that only the fence rows conflict.
-                        RestClient.create()
-                                .post()
-                                .uri(hotel.url("/write/suite"))
-                                .headers(headers -> headers.addAll(request.getHeaders()))
-                                .retrieve()
-                                .toBodilessEntity();
-                        return execution.execute(request, body);
-                    })
-                    .build();
-
-            journeys.run(() -> {
-                notes.write("trip");
-                assertThatThrownBy(() -> repeating
-                                .post()
-                                .uri(hotel.url("/write/room"))
-                                .retrieve()
-                                .toBodilessEntity())
-                        .hasMessageContaining("has already prepared");
-            });
-
-            assertThat(committed()).doesNotContain("\"branch\":\"2\"");
+            assertThat(hotel.commitPrepared()).containsExactly("room");
         }
 
         @Test
@@ -177,22 +167,8 @@ class CallsIT {
             journeys.run(() ->
                     following.post().uri(hotel.url("/write/room")).retrieve().toBodilessEntity());
 
-            assertThat(committed()).contains("\"branch\":\"1\"", "\"branch\":\"2\"");
-            assertThat(hotel.prepared()).hasSize(2);
-        }
-
-        @Test
-        void leavesNothingWhenItsFutureIsNeverRead() throws Exception {
-            journeys.run(() -> {
-                notes.write("trip");
-                var unused = CompletableFuture.runAsync(
-                        () -> callHotel("/write-then-fail/room"),
-                        GlobalTransactionContext.wrap(ForkJoinPool.commonPool()));
-            });
-
-            assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("hotel");
-            assertThat(hotel.fence()).containsExactly("2 tombstone");
-            assertThat(hotel.prepared()).isEmpty();
+            assertThat(committed()).contains("\"branch\":\"1\"");
+            assertThat(hotel.commitPrepared()).containsExactly("room", "suite");
         }
 
         @Test
@@ -203,7 +179,7 @@ class CallsIT {
             });
 
             assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("hotel");
-            assertThat(hotel.prepared()).isEmpty();
+            assertThat(hotel.unfinished()).isEmpty();
         }
 
         @Test
@@ -211,23 +187,22 @@ class CallsIT {
             journeys.run(() -> callHotel("/nested-caught/" + travel.port() + "/deep"));
 
             assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("1.1");
-            assertThat(travel.prepared()).isEmpty();
+            assertThat(travel.unfinished()).isEmpty();
             assertThat(hotel.prepared()).hasSize(1);
         }
 
         @Test
-        void excludesItsNestedCallsFromTheCommit() throws Exception {
-            journeys.run(() -> {
-                notes.write("trip");
-                assertThatThrownBy(() -> callHotel("/nested-then-fail/" + travel.port() + "/deep"))
-                        .isInstanceOf(RestClientException.class);
-            });
+        void abortsIfItsNestedCallJoinedOtherWork() {
+            assertThatThrownBy(() -> journeys.run(() -> {
+                        notes.write("trip");
+                        assertThatThrownBy(() -> callHotel("/nested-then-fail/" + travel.port() + "/deep"))
+                                .isInstanceOf(RestClientException.class);
+                    }))
+                    .isInstanceOf(GlobalTransactionAbortedException.class)
+                    .hasMessageContaining("held-with-failed-work");
 
-            assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("\"branch\":\"2");
-            assertThat(hotel.prepared()).isEmpty();
-            assertThat(travel.prepared())
-                    .as("its own and one that ends by its inquiry")
-                    .hasSize(2);
+            assertThat(hotel.unfinished()).isEmpty();
+            assertThat(travel.unfinished()).isEmpty();
         }
 
         @Test
@@ -240,6 +215,88 @@ class CallsIT {
                 assertThat(request.body()).contains("\"branch\":\"1.1\",\"participant\":\"travel\"");
             });
         }
+
+        /** Each call prepares a branch of its own, and a failed task does not abort. */
+        @Nested
+        class WithoutDefaults {
+
+            @BeforeEach
+            void selectCaller() {
+                callFrom(withoutDefaults);
+            }
+
+            @Test
+            void isRefusedIfAnotherRequestHasPreparedItsBranch() throws Exception {
+                RestClient repeating = travel.bean(RestClient.Builder.class)
+                        .requestInterceptor((request, body, execution) -> {
+                            // Another row, so that only the fence rows conflict.
+                            RestClient.create()
+                                    .post()
+                                    .uri(hotel.url("/write/suite"))
+                                    .headers(headers -> headers.addAll(request.getHeaders()))
+                                    .retrieve()
+                                    .toBodilessEntity();
+                            return execution.execute(request, body);
+                        })
+                        .build();
+
+                journeys.run(() -> {
+                    notes.write("trip");
+                    assertThatThrownBy(() -> repeating
+                                    .post()
+                                    .uri(hotel.url("/write/room"))
+                                    .retrieve()
+                                    .toBodilessEntity())
+                            .hasMessageContaining("has already prepared");
+                });
+
+                assertThat(committed()).doesNotContain("\"branch\":\"2\"");
+            }
+
+            @Test
+            void leavesNothingWhenItsFutureIsNeverRead() throws Exception {
+                journeys.run(() -> {
+                    notes.write("trip");
+                    var unused = CompletableFuture.runAsync(
+                            () -> callHotel("/write-then-fail/room"),
+                            GlobalTransactionContext.wrap(ForkJoinPool.commonPool()));
+                });
+
+                assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("hotel");
+                assertThat(hotel.fence()).containsExactly("2 tombstone");
+                assertThat(hotel.unfinished()).isEmpty();
+            }
+
+            @Test
+            void isLeftOutOfTheCommitOfASuccessfulRetry() throws Exception {
+                journeys.run(() -> {
+                    notes.write("trip");
+                    assertThatThrownBy(() -> callHotel("/fail-once/room"))
+                            .isInstanceOf(HttpServerErrorException.InternalServerError.class);
+                    assertThat(hotel.unfinished()).isEmpty();
+                    callHotel("/fail-once/room");
+                });
+
+                assertThat(committed()).contains("\"branch\":\"3\"").doesNotContain("\"branch\":\"2\"");
+                assertThat(hotel.prepared()).hasSize(1);
+                assertThat(hotel.fence()).containsExactly("2 tombstone");
+            }
+
+            @Test
+            void excludesItsNestedCallsFromTheCommit() throws Exception {
+                journeys.run(() -> {
+                    notes.write("trip");
+                    assertThatThrownBy(() -> callHotel("/nested-then-fail/" + travel.port() + "/deep"))
+                            .isInstanceOf(RestClientException.class);
+                });
+
+                assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("\"branch\":\"2");
+                assertThat(hotel.unfinished()).isEmpty();
+                assertThat(travel.prepared())
+                        .as("its own and one that ends by its inquiry")
+                        .hasSize(2);
+            }
+        }
     }
 
     @Test
@@ -248,6 +305,17 @@ class CallsIT {
 
         assertThat(committed()).contains("\"branch\":\"1\"");
         assertThat(hotel.prepared()).hasSize(1);
+    }
+
+    @Test
+    void requiresNewAtTheStartOfACallIsABranchWithoutDefaults() throws Exception {
+        callFrom(withoutDefaults);
+
+        journeys.run(() ->
+                http.post().uri(travel.url("/new-transaction/room")).retrieve().toBodilessEntity());
+
+        assertThat(committed()).contains("\"branch\":\"1\"");
+        assertThat(travel.prepared()).hasSize(1);
     }
 
     @Nested
@@ -280,14 +348,6 @@ class CallsIT {
         }
 
         @Test
-        void isSupersededByASuccessfulRetry() throws Exception {
-            journeys.run(() -> callHotel("/retried/room"));
-
-            assertThat(committed()).contains("\"branch\":\"1.1\"");
-            assertThat(hotel.prepared()).hasSize(1);
-        }
-
-        @Test
         void failsTheCommitAtTheInitiatorToo() {
             assertThatThrownBy(() -> journeys.run(() -> {
                         callHotel("/write/room");
@@ -301,38 +361,6 @@ class CallsIT {
         }
 
         @Test
-        void failsTheCommitWithoutAStatementAndKeepsItsException() {
-            assertThatThrownBy(() -> journeys.run(() -> {
-                        callHotel("/write/room");
-                        journeys.runAllOrNothing(() -> {
-                            throw new IOException("out of stock");
-                        });
-                    }))
-                    .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> {
-                        assertThat(thrown.reason()).isEqualTo("rolled-back");
-                        assertThat(thrown)
-                                .hasMessageContaining("Journeys.runAllOrNothing")
-                                .hasSuppressedException(new IOException("out of stock"));
-                    });
-        }
-
-        @Test
-        void isSupersededByARetryEvenWithoutAStatement() throws Exception {
-            journeys.run(() -> {
-                callHotel("/write/room");
-                for (boolean fails : new boolean[] {true, false}) {
-                    travel.bean(TransactionTemplate.class).executeWithoutResult(status -> {
-                        if (fails) {
-                            status.setRollbackOnly();
-                        }
-                    });
-                }
-            });
-
-            assertThat(committed()).contains("hotel");
-        }
-
-        @Test
         void canBeToleratedInCode() throws Exception {
             journeys.run(() -> {
                 callHotel("/write/room");
@@ -341,6 +369,74 @@ class CallsIT {
             });
 
             assertThat(committed()).contains("hotel");
+        }
+
+        @Test
+        void isNotSupersededByARetryWithoutALibrary() {
+            assertThatThrownBy(() -> journeys.run(() -> callHotel("/retried/room")))
+                    .isInstanceOf(GlobalTransactionAbortedException.class)
+                    .hasMessageContaining("Rooms.bookAtTheSecondAttempt");
+        }
+
+        /** Any retry counts, and a checked exception does not abort. */
+        @Nested
+        class WithoutDefaults {
+
+            @BeforeEach
+            void selectCaller() {
+                callFrom(withoutDefaults);
+            }
+
+            @Test
+            void isSupersededByASuccessfulRetry() throws Exception {
+                journeys.run(() ->
+                        http.post().uri(travel.url("/retried/room")).retrieve().toBodilessEntity());
+
+                assertThat(committed()).contains("\"branch\":\"1.1\"");
+                assertThat(travel.prepared()).hasSize(1);
+            }
+
+            @Test
+            void isSupersededByARetryEvenWithoutAStatement() throws Exception {
+                journeys.run(() -> {
+                    callHotel("/write/room");
+                    for (boolean fails : new boolean[] {true, false}) {
+                        travel.bean(TransactionTemplate.class).executeWithoutResult(status -> {
+                            if (fails) {
+                                status.setRollbackOnly();
+                            }
+                        });
+                    }
+                });
+
+                assertThat(committed()).contains("hotel");
+            }
+
+            @Test
+            void failsTheCommitWithoutAStatementAndKeepsItsException() {
+                assertThatThrownBy(() -> journeys.run(() -> {
+                            callHotel("/write/room");
+                            journeys.runAllOrNothing(() -> {
+                                throw new IOException("out of stock");
+                            });
+                        }))
+                        .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> {
+                            assertThat(thrown.reason()).isEqualTo("rolled-back");
+                            assertThat(thrown)
+                                    .hasMessageContaining("Journeys.runAllOrNothing")
+                                    .hasSuppressedException(new IOException("out of stock"));
+                        });
+            }
+
+            @Test
+            void failsTheCommitAtTheInitiatorToo() {
+                UnreportedRollback.this.failsTheCommitAtTheInitiatorToo();
+            }
+
+            @Test
+            void isAcceptedWhenTheMethodToleratesIt() throws Exception {
+                UnreportedRollback.this.isAcceptedWhenTheMethodToleratesIt();
+            }
         }
     }
 
@@ -374,9 +470,7 @@ class CallsIT {
                             .body(String.class))
                     .isEqualTo("shown"));
 
-            assertThat(committed())
-                    .contains("\"branch\":\"1\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
-                    .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"read-only\"");
+            assertHotelCommits("room");
         }
 
         @Test
@@ -394,8 +488,7 @@ class CallsIT {
                 assertThat(travel.bean(HotelFeign.class).seeOther("bar")).isEqualTo("shown");
             });
 
-            assertThat(committed().split("\"vote\":\"prepared\"", -1)).hasSize(6);
-            assertThat(hotel.prepared()).hasSize(5);
+            assertHotelCommits("bar", "room", "room-first", "room-second", "table");
         }
 
         @ParameterizedTest
@@ -416,7 +509,7 @@ class CallsIT {
             });
 
             assertThat(committed()).doesNotContain("hotel");
-            assertThat(hotel.prepared()).isEmpty();
+            assertThat(hotel.unfinished()).isEmpty();
         }
 
         /** The order of the interceptors depends on whether the client was created by Boot's builder or before it. */
@@ -433,9 +526,7 @@ class CallsIT {
                             .body(String.class))
                     .isEqualTo("shown"));
 
-            assertThat(committed())
-                    .contains("\"branch\":\"1\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
-                    .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"read-only\"");
+            assertHotelCommits("room");
         }
 
         @ParameterizedTest
@@ -456,7 +547,7 @@ class CallsIT {
             });
 
             assertThat(committed()).doesNotContain("hotel");
-            assertThat(hotel.prepared()).isEmpty();
+            assertThat(hotel.unfinished()).isEmpty();
         }
 
         @Test
@@ -489,6 +580,32 @@ class CallsIT {
                     .isEqualTo("shown");
             assertThat(hotel.notes()).containsExactly("room");
         }
+
+        /** Each hop is a branch, whose vote is in its response. */
+        @Nested
+        class WithoutDefaults {
+
+            @BeforeEach
+            void selectCaller() {
+                callFrom(withoutDefaults);
+            }
+
+            @Test
+            void losesNoVoteAfterAPost() throws Exception {
+                Redirects.this.losesNoVoteAfterAPost("jdk");
+
+                assertThat(committed())
+                        .contains("\"branch\":\"1\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
+                        .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"read-only\"");
+            }
+
+            @Test
+            void losesNoVoteWithClientsFromBootsBuilders() throws Exception {
+                Redirects.this.losesNoVoteWithClientsFromBootsBuilders();
+
+                assertPreparedVotes(5);
+            }
+        }
     }
 
     @Nested
@@ -517,9 +634,17 @@ class CallsIT {
                         .toBodilessEntity();
             });
 
-            assertThat(hotel.prepared()).hasSize(10);
-            assertThat(committed().split("\"participant\":\"hotel\",\"vote\":\"prepared\"", -1))
-                    .hasSize(11);
+            assertHotelCommits(
+                    "by-rest-client",
+                    "by-template",
+                    "by-interface",
+                    "by-reactive-interface",
+                    "by-feign",
+                    "by-web-client",
+                    "by-web-client-elsewhere",
+                    "by-jdk",
+                    "by-apache",
+                    "by-hand");
         }
 
         @Test
@@ -557,8 +682,8 @@ class CallsIT {
                 threads.shutdownNow();
             }
 
-            assertThat(hotel.prepared()).hasSize(8);
-            assertThat(committed().split("\"vote\":\"prepared\"", -1)).hasSize(9);
+            assertHotelCommits(
+                    IntStream.range(0, 8).mapToObj(i -> "parallel-" + i).toArray(String[]::new));
         }
 
         @Test
@@ -584,12 +709,12 @@ class CallsIT {
                 binding.close();
             }
             assertThatThrownBy(() -> assembled.get(0).block()).isInstanceOf(BranchRefusedException.class);
-            assertThat(hotel.prepared()).isEmpty();
+            assertThat(hotel.unfinished()).isEmpty();
             assertThat(hotel.notes()).isEmpty();
         }
 
         @Test
-        void apacheClientGivesEachHopItsOwnBranch() throws Exception {
+        void apacheClientLosesNoVoteAfterARedirect() throws Exception {
             try (CloseableHttpClient client = travel.bean(HttpComponentsPropagation.class)
                     .addTo(HttpClients.custom())
                     .build()) {
@@ -599,9 +724,40 @@ class CallsIT {
                 }));
             }
 
-            assertThat(committed())
-                    .contains("\"branch\":\"1\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
-                    .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"read-only\"");
+            assertHotelCommits("room");
+        }
+
+        /** Each call is a branch, whose vote is in its response. */
+        @Nested
+        class WithoutDefaults {
+
+            @BeforeEach
+            void selectCaller() {
+                callFrom(withoutDefaults);
+            }
+
+            @Test
+            void propagatesTheTransaction() throws Exception {
+                EveryClient.this.propagatesTheTransaction();
+
+                assertPreparedVotes(10);
+            }
+
+            @Test
+            void losesNoneOfEightConcurrentCalls() throws Exception {
+                EveryClient.this.losesNoneOfEightConcurrentCalls();
+
+                assertPreparedVotes(8);
+            }
+
+            @Test
+            void apacheClientGivesEachHopItsOwnBranch() throws Exception {
+                apacheClientLosesNoVoteAfterARedirect();
+
+                assertThat(committed())
+                        .contains("\"branch\":\"1\",\"participant\":\"hotel\",\"vote\":\"prepared\"")
+                        .contains("\"branch\":\"2\",\"participant\":\"hotel\",\"vote\":\"read-only\"");
+            }
         }
 
         private Mono<String> web(String text) {
@@ -634,6 +790,12 @@ class CallsIT {
     @Nested
     class UnlistedHost {
 
+        /** Strict mode would not send a POST there. */
+        @BeforeEach
+        void selectCaller() {
+            callFrom(withoutDefaults);
+        }
+
         private String unlisted(String path) {
             return "http://localhost:" + hotel.port() + path;
         }
@@ -657,7 +819,7 @@ class CallsIT {
             assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
                     .endsWith("/abort"));
             assertThat(hotel.notes()).isEmpty();
-            assertThat(hotel.prepared()).isEmpty();
+            assertThat(hotel.unfinished()).isEmpty();
             assertThat(travel.notes()).isEmpty();
         }
 
@@ -720,6 +882,24 @@ class CallsIT {
         }
 
         @Test
+        void strictCallerSendsNoPost() {
+            callFrom(recommended);
+
+            assertThatThrownBy(() -> journeys.run(() -> call(unlisted("/opted-out"))))
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasMessageContaining("is not called");
+            assertThat(hotel.notes()).isEmpty();
+        }
+
+        @Test
+        void strictCallersGetCannotWrite() {
+            callFrom(recommended);
+
+            assertAborts(
+                    () -> http.get().uri(unlisted("/write-on-get")).retrieve().toBodilessEntity());
+        }
+
+        @Test
         void markerIsForwardedAndTheRejectionComesBack() {
             assertAborts(() -> call(unlisted("/forward?to=" + travel.url("/write/a"))));
         }
@@ -737,9 +917,11 @@ class CallsIT {
                             "'localhost'", "concordat.propagation.hosts", "concordat.propagation.excluded-hosts");
         }
 
+        /** The caller calls itself, because the hotel's strict mode would reject the write first. */
         @Test
         void asyncHandlerWithoutTheContextAbortsTheCaller() {
-            assertThatThrownBy(() -> journeys.run(() -> call(unlisted("/early-complete/a"))))
+            assertThatThrownBy(
+                            () -> journeys.run(() -> call("http://localhost:" + travel.port() + "/early-complete/a")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("without the transaction context");
         }
@@ -812,6 +994,7 @@ class CallsIT {
 
         @Test
         void excludedUrlGetsNoHeader() throws Exception {
+            callFrom(recommended);
             List<String> sent = new ArrayList<>();
             RestClient watched = http.mutate()
                     .requestInterceptor((request, body, execution) -> {
@@ -826,9 +1009,10 @@ class CallsIT {
         }
     }
 
+    /** A conversation would have one branch for all these calls. */
     @Test
     void readOnlyCallsDoNotCountTowardTheBranchLimit() throws Exception {
-        journeys.run(() -> {
+        journeys.runWithEarlyPrepare(() -> {
             for (int i = 0; i < 70; i++) {
                 callHotel("/read");
             }
@@ -853,7 +1037,17 @@ class CallsIT {
             assertThat(response.getHeaders().getFirst("Logged-Bytes")).isEqualTo("4");
         });
 
-        assertThat(committed()).contains("\"participant\":\"hotel\",\"vote\":\"prepared\"");
+        assertHotelCommits("room");
+    }
+
+    private void assertHotelCommits(String... texts) {
+        assertThat(committed()).contains("\"participant\":\"hotel\"");
+        assertThat(hotel.commitPrepared()).containsExactlyInAnyOrder(texts);
+    }
+
+    private void assertPreparedVotes(int count) {
+        assertThat(committed().split("\"participant\":\"hotel\",\"vote\":\"prepared\"", -1))
+                .hasSize(count + 1);
     }
 
     private String committed() {

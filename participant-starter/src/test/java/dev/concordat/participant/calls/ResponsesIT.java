@@ -26,6 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -42,19 +43,22 @@ class ResponsesIT {
     private static final String PREPARED = "\"1\";participant=\"bank\";vote=prepared";
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final HttpClient http = HttpClient.newHttpClient();
     private RunningNotes bank;
     private String transaction = "";
+    private String rules = "";
 
     @BeforeAll
     void start() {
-        bank = RunningNotes.start(
+        bank = startBank("concordat.defaults=2027");
+    }
+
+    private RunningNotes startBank(String defaults) {
+        return RunningNotes.start(
                 CallsApplication.class,
                 PostgresServer.shared().createDatabase(),
                 "bank",
                 coordinator,
-                // Strict mode would reject untracked work before the response has to.
-                "concordat.strict=false",
+                defaults,
                 "concordat.participant.lock-timeout=2s");
     }
 
@@ -62,6 +66,7 @@ class ResponsesIT {
     @BeforeEach
     void newTransaction() {
         transaction = IDS.next().value();
+        rules = ";prepare=on-request;rules=single-transaction";
     }
 
     @AfterAll
@@ -72,6 +77,7 @@ class ResponsesIT {
 
     @BeforeEach
     void clear() {
+        bank.abortUnfinished();
         bank.clear();
         bank.bean(Rooms.class).startAgain();
     }
@@ -83,23 +89,7 @@ class ResponsesIT {
 
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.body()).isEqualTo("done");
-        assertThat(branches(response)).isEqualTo(PREPARED);
-        assertThat(bank.prepared()).hasSize(1);
-    }
-
-    @Test
-    void workWithoutTheContextCausesARefusal() throws Exception {
-        HttpResponse<String> response = call("/future-elsewhere/a");
-
-        if (response.statusCode() < 400) {
-            assertThat(branches(response))
-                    .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
-                    .contains("another thread");
-        } else {
-            // A thread started for this work is detected as lacking the context, so its write was rejected.
-            assertThat(branches(response)).isEmpty();
-            assertThat(bank.notes()).isEmpty();
-        }
+        assertHoldsTheWrite(response);
     }
 
     @Test
@@ -108,7 +98,7 @@ class ResponsesIT {
 
         assertThat(response.statusCode()).isEqualTo(409);
         assertThat(branches(response)).isEmpty();
-        assertThat(bank.prepared()).isEmpty();
+        assertThat(bank.unfinished()).isEmpty();
     }
 
     @ParameterizedTest
@@ -118,7 +108,7 @@ class ResponsesIT {
 
         assertThat(response.statusCode()).isEqualTo(500);
         assertThat(branches(response)).isEmpty();
-        assertThat(bank.prepared()).isEmpty();
+        assertThat(bank.unfinished()).isEmpty();
     }
 
     @Test
@@ -127,14 +117,7 @@ class ResponsesIT {
 
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.body()).isEqualTo("done");
-        assertThat(branches(response)).isEqualTo(PREPARED);
-    }
-
-    @Test
-    void untrackedWorkIsRefusedEvenIfItEndsBeforeTheHandler() throws Exception {
-        assertThat(branches(call("/early-complete/a")))
-                .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
-                .contains("another thread");
+        assertHoldsTheWrite(response);
     }
 
     @Test
@@ -142,7 +125,7 @@ class ResponsesIT {
         HttpResponse<String> response = call("/stream/a");
 
         assertThat(response.body()).isEqualTo("ab");
-        assertThat(branches(response)).isEqualTo(PREPARED);
+        assertHoldsTheWrite(response);
     }
 
     @Test
@@ -150,7 +133,7 @@ class ResponsesIT {
         HttpResponse<String> response = call("/async-context/a");
 
         assertThat(response.body()).isEqualTo("body");
-        assertThat(branches(response)).isEqualTo(PREPARED);
+        assertHoldsTheWrite(response);
     }
 
     @Test
@@ -162,12 +145,15 @@ class ResponsesIT {
 
         assertThat(controller.late().get(10, TimeUnit.SECONDS)).hasStackTraceContaining("has already ended");
         assertThat(bank.notes()).isEmpty();
-        assertThat(bank.prepared()).isEmpty();
+        assertThat(bank.unfinished()).isEmpty();
     }
 
     @Test
     void responseInATransactionIsNotCacheable() throws Exception {
-        assertThat(call("/write/a").headers().firstValue("Cache-Control")).hasValue("no-store");
+        HttpResponse<String> response = call("/write/a");
+
+        assertHoldsTheWrite(response);
+        assertThat(response.headers().firstValue("Cache-Control")).hasValue("no-store");
     }
 
     /** The client resends the request automatically, below the layer that assigned the branch name. */
@@ -186,74 +172,137 @@ class ResponsesIT {
 
         assertThat(response.previousResponse().orElseThrow().statusCode()).isEqualTo(401);
         assertThat(response.body()).isEqualTo("done");
-        assertThat(branches(response)).isEqualTo(PREPARED);
-        assertThat(bank.prepared()).hasSize(1);
+        assertHoldsTheWrite(response);
     }
 
-    @Test
-    void repeatedRequestPreparesOnce() throws Exception {
-        assertThat(branches(call("/write/a"))).isEqualTo(PREPARED);
+    /** Early prepare fences a repeated request, and without strict mode only the response can refuse untracked work. */
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    class WithoutDefaults {
 
-        HttpResponse<String> repeated = call("/write/b");
+        @BeforeAll
+        void restart() {
+            bank.close();
+            bank = startBank(RunningNotes.EARLY_PREPARE);
+        }
 
-        assertThat(repeated.statusCode()).isGreaterThanOrEqualTo(400);
-        assertThat(branches(repeated)).doesNotContain("vote=prepared");
-        assertThat(bank.prepared()).hasSize(1);
+        @BeforeEach
+        void prepareEarly() {
+            rules = "";
+        }
+
+        @Test
+        void workWithoutTheContextCausesARefusal() throws Exception {
+            HttpResponse<String> response = call("/future-elsewhere/a");
+
+            if (response.statusCode() < 400) {
+                assertThat(branches(response))
+                        .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
+                        .contains("another thread");
+            } else {
+                // A thread started for this work is detected as lacking the context, so its write was rejected.
+                assertThat(branches(response)).isEmpty();
+                assertThat(bank.notes()).isEmpty();
+            }
+        }
+
+        @Test
+        void untrackedWorkIsRefusedEvenIfItEndsBeforeTheHandler() throws Exception {
+            assertThat(branches(call("/early-complete/a")))
+                    .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
+                    .contains("another thread");
+        }
+
+        @Test
+        void repeatedRequestPreparesOnce() throws Exception {
+            assertThat(branches(call("/write/a"))).isEqualTo(PREPARED);
+
+            HttpResponse<String> repeated = call("/write/b");
+
+            assertThat(repeated.statusCode()).isGreaterThanOrEqualTo(400);
+            assertThat(branches(repeated)).doesNotContain("vote=prepared");
+            assertThat(bank.prepared()).hasSize(1);
+        }
+
+        @Test
+        void requestAfterAWriteWithTheSameIdIsRefusedAndKeepsItsStatus() throws Exception {
+            assertThat(branches(call("/write/a"))).isEqualTo(PREPARED);
+
+            HttpResponse<String> poll = call("/idle");
+
+            assertThat(poll.statusCode()).isEqualTo(200);
+            assertThat(branches(poll)).startsWith("\"1\";participant=\"bank\";vote=refused");
+        }
+
+        @Test
+        void concurrentDuplicateRequestPreparesOnce() throws Exception {
+            List<CompletableFuture<HttpResponse<String>>> twice = Stream.of("/write/a", "/write/b")
+                    .map(path -> bank.client().callAsync(path, header()))
+                    .toList();
+
+            long prepared = twice.stream()
+                    .map(CompletableFuture::join)
+                    .filter(response -> branches(response).equals(PREPARED))
+                    .count();
+
+            assertThat(prepared).isEqualTo(1);
+            assertThat(bank.prepared()).hasSize(1);
+        }
+
+        @Test
+        void failedDuplicateDoesNotRollBackTheOtherExecutionsBranch() throws Exception {
+            CountDownLatch release = bank.bean(CallsController.class).hold();
+            CompletableFuture<HttpResponse<String>> failing = bank.client().callAsync("/write-hold-fail/a", header());
+            Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !bank.prepared()
+                    .isEmpty());
+            CompletableFuture<HttpResponse<String>> other = bank.client().callAsync("/write/b", header());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(10))
+                    .until(() -> other.isDone()
+                            || !bank.query("select 1 from pg_stat_activity where wait_event_type = 'Lock'"
+                                            + " and datname = current_database()")
+                                    .isEmpty());
+            release.countDown();
+
+            assertThat(branches(failing.join())).doesNotContain("vote=prepared");
+            boolean voted = branches(other.join()).equals(PREPARED);
+            assertThat(bank.prepared()).hasSize(voted ? 1 : 0);
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"/callable/a", "/mono-here/a", "/mono-elsewhere/a", "/deferred/a", "/future/a"})
+        void workWithTheContextIsReportedFromAnyThread(String path) throws Exception {
+            HttpResponse<String> response = call(path);
+
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo("done");
+            assertThat(branches(response)).isEqualTo(PREPARED);
+            assertThat(bank.prepared()).hasSize(1);
+        }
+
+        @Test
+        void aFutureThatFailsLeavesNothing() throws Exception {
+            ResponsesIT.this.aFutureThatFailsLeavesNothing();
+        }
     }
 
-    @Test
-    void requestAfterAWriteWithTheSameIdIsRefusedAndKeepsItsStatus() throws Exception {
-        assertThat(branches(call("/write/a"))).isEqualTo(PREPARED);
-
-        HttpResponse<String> poll = call("/idle");
-
-        assertThat(poll.statusCode()).isEqualTo(200);
-        assertThat(branches(poll)).startsWith("\"1\";participant=\"bank\";vote=refused");
+    private void assertHoldsTheWrite(HttpResponse<String> response) {
+        assertThat(branches(response)).contains("\"1\";participant=\"bank\";instance=");
+        assertThat(bank.client().order("prepare", transaction, "1")).contains("\"prepared\"");
+        assertThat(bank.commitPrepared()).containsExactly("a");
     }
 
-    @Test
-    void concurrentDuplicateRequestPreparesOnce() throws Exception {
-        List<CompletableFuture<HttpResponse<String>>> twice = Stream.of("/write/a", "/write/b")
-                .map(path -> http.sendAsync(request(path), BodyHandlers.ofString()))
-                .toList();
-
-        long prepared = twice.stream()
-                .map(CompletableFuture::join)
-                .filter(response -> branches(response).equals(PREPARED))
-                .count();
-
-        assertThat(prepared).isEqualTo(1);
-        assertThat(bank.prepared()).hasSize(1);
+    private String header() {
+        return "\"" + transaction + "\";timeout=60000;branch=\"1\"" + rules;
     }
 
-    @Test
-    void failedDuplicateDoesNotRollBackTheOtherExecutionsBranch() throws Exception {
-        CountDownLatch release = bank.bean(CallsController.class).hold();
-        CompletableFuture<HttpResponse<String>> failing =
-                http.sendAsync(request("/write-hold-fail/a"), BodyHandlers.ofString());
-        Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !bank.prepared()
-                .isEmpty());
-        CompletableFuture<HttpResponse<String>> other = http.sendAsync(request("/write/b"), BodyHandlers.ofString());
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(10))
-                .until(() -> other.isDone()
-                        || !bank.query("select 1 from pg_stat_activity where wait_event_type = 'Lock'"
-                                        + " and datname = current_database()")
-                                .isEmpty());
-        release.countDown();
-
-        assertThat(branches(failing.join())).doesNotContain("vote=prepared");
-        boolean voted = branches(other.join()).equals(PREPARED);
-        assertThat(bank.prepared()).hasSize(voted ? 1 : 0);
-    }
-
-    private HttpResponse<String> call(String path) throws Exception {
-        return http.send(request(path), BodyHandlers.ofString());
+    private HttpResponse<String> call(String path) {
+        return bank.client().call(path, header());
     }
 
     private HttpRequest request(String path) {
         return HttpRequest.newBuilder(URI.create(bank.url(path)))
-                .header("Concordat-Transaction", "\"" + transaction + "\";timeout=60000;branch=\"1\"")
+                .header("Concordat-Transaction", header())
                 .POST(BodyPublishers.noBody())
                 .build();
     }

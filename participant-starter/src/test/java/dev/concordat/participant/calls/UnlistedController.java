@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -142,6 +143,11 @@ class UnlistedController {
     @PostMapping("/opted-out")
     void optedOut() {
         GlobalTransactionContext.outside(() -> notes.write("audit")).run();
+    }
+
+    @GetMapping("/write-on-get")
+    void writeOnGet() {
+        notes.write("a");
     }
 
     @PostMapping("/forward")

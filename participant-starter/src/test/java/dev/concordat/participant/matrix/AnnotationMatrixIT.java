@@ -3,7 +3,8 @@ package dev.concordat.participant.matrix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
-import dev.concordat.participant.testapp.RunningNotes;
+import dev.concordat.participant.GlobalTransactionContext;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -121,7 +122,8 @@ class AnnotationMatrixIT {
             };
             ExecutorService three = Executors.newFixedThreadPool(3);
             try {
-                for (Future<Void> each : three.invokeAll(List.of(task, task, task))) {
+                for (Future<Void> each :
+                        three.invokeAll(Collections.nCopies(3, GlobalTransactionContext.outside(task)))) {
                     each.get();
                 }
             } finally {
@@ -151,7 +153,7 @@ class AnnotationMatrixIT {
 
     @BeforeAll
     void start() {
-        matrix = new RunningMatrix(RunningNotes.EARLY_PREPARE);
+        matrix = new RunningMatrix();
     }
 
     @AfterAll
@@ -172,7 +174,7 @@ class AnnotationMatrixIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Cell.class)
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CACHEABLE_INSIDE")
     void globalTransactionBehavesLikeALocalOneInEachCell(Cell cell) {
         String plain = outcome(cell, PlainSteps.class);
         List<String> rowsOfPlain = matrix.settledRows();
@@ -196,6 +198,16 @@ class AnnotationMatrixIT {
         } catch (Exception e) {
             return "threw " + e.getClass().getSimpleName();
         }
+    }
+
+    @Test
+    void cacheableInsideStoresNothingThatAConversationHasWritten() {
+        assertThat(outcome(Cell.CACHEABLE_INSIDE, PlainSteps.class)).isEqualTo("returned");
+        assertThat(matrix.settledRows()).isEqualTo(Cell.CACHEABLE_INSIDE.rows);
+        clear();
+
+        assertThat(outcome(Cell.CACHEABLE_INSIDE, GlobalSteps.class)).isEqualTo("returned");
+        assertThat(matrix.settledRows()).containsExactly("a", "a");
     }
 
     @Test

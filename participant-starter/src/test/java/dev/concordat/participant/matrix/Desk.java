@@ -1,5 +1,6 @@
 package dev.concordat.participant.matrix;
 
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -25,6 +26,16 @@ class Desk {
     @PostMapping("/bare/{text}")
     void writeBare(@PathVariable("text") String text) {
         ledger.writeBare(text);
+    }
+
+    @PostMapping("/evict")
+    String evict() {
+        try {
+            around.evict("inside");
+            return "evicted";
+        } catch (IllegalTransactionStateException e) {
+            return e.toString();
+        }
     }
 
     @PostMapping("/desk/{text}")

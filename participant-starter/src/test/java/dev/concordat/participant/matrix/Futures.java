@@ -5,7 +5,7 @@ import dev.concordat.participant.Propagation;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import reactor.core.publisher.Mono;
 
 /** Methods with asynchronous results, and one for each propagation. */
@@ -57,7 +57,7 @@ public class Futures {
     }
 
     /** Strict mode would not start with this method. */
-    @ConditionalOnProperty(name = "concordat.strict", havingValue = "false", matchIfMissing = true)
+    @ConditionalOnExpression("'${concordat.defaults}'.isEmpty()")
     public static class Lazy {
 
         @GlobalTransactional

@@ -1,8 +1,11 @@
 package dev.concordat.participant.matrix;
 
 import dev.concordat.participant.testapp.RunningNotes;
+import dev.concordat.participant.testapp.ServiceClient;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.VotingRounds;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The running application, with access to its database after every decision has been executed. */
@@ -39,14 +42,21 @@ final class RunningMatrix implements AutoCloseable {
         return application.url(path);
     }
 
+    ServiceClient client() {
+        return application.client();
+    }
+
     int prepared() {
         return application.prepared().size();
     }
 
     void clear() {
+        // An abort does not list the branch of a call in flight, and the stub decides no inquiry.
+        application.abortUnfinished();
         application.clear();
         application.execute("truncate card");
         coordinator.reset();
+        coordinator.respondWith(new VotingRounds(Map.of("matrix", application)));
     }
 
     /** Finishes the prepared branches as orders and inquiries would, and returns the committed rows. */

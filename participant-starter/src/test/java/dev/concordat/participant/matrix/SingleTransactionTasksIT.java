@@ -59,7 +59,7 @@ class SingleTransactionTasksIT {
 
     @BeforeAll
     void start() {
-        matrix = new RunningMatrix("concordat.strict=false");
+        matrix = new RunningMatrix();
         ledger = matrix.bean(Ledger.class);
         around = matrix.bean(Around.class);
         global = matrix.bean(GlobalSteps.class);

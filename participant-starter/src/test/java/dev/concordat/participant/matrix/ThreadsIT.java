@@ -26,6 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -63,7 +64,11 @@ class ThreadsIT {
 
     @BeforeAll
     void start() {
-        matrix = new RunningMatrix(RunningNotes.EARLY_PREPARE);
+        startWith();
+    }
+
+    private void startWith(String... properties) {
+        matrix = new RunningMatrix(properties);
         ledger = matrix.bean(Ledger.class);
         around = matrix.bean(Around.class);
         global = matrix.bean(GlobalSteps.class);
@@ -144,31 +149,6 @@ class ThreadsIT {
                 .execute(work));
     }
 
-    /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
-    @Test
-    void unobservedRejectedWriteAborts() {
-        for (Runnable submission : fireAndForget(() -> ledger.writeBare("b"))) {
-            assertThatThrownBy(() -> global.alone(() -> {
-                        ledger.write("a");
-                        submission.run();
-                    }))
-                    .isInstanceOf(GlobalTransactionAbortedException.class);
-            assertThat(matrix.settledRows()).isEmpty();
-        }
-    }
-
-    @Test
-    void failureOfNonParticipatingWorkDoesNotAbort() {
-        for (Runnable submission : fireAndForget(ThreadsIT::fail)) {
-            global.alone(() -> {
-                submission.run();
-                ledger.write("a");
-            });
-            assertThat(matrix.settledRows()).containsExactly("a");
-            matrix.clear();
-        }
-    }
-
     @Test
     void failureReportedByAFutureIsLeftToTheCaller() {
         global.alone(() -> {
@@ -184,33 +164,6 @@ class ThreadsIT {
     }
 
     @Test
-    void warnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
-        RestClient client = matrix.bean(RestClient.Builder.class).build();
-        for (int i = 0; i < 2; i++) {
-            global.alone(() -> {
-                assertThatThrownBy(() ->
-                        client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
-                var unusedFailure = around.async(() ->
-                        client.post().uri(matrix.url("/missing")).retrieve().toBodilessEntity());
-                OpenTasks tasks = BranchScope.current().orElseThrow().tasks();
-                var unusedResult = around.async(() -> {
-                    Awaitility.await().pollInSameThread().until(tasks::hasMethodReturned);
-                    ledger.write("late");
-                });
-            });
-        }
-
-        assertThat(matrix.settledRows()).containsExactly("late", "late");
-        assertThat(output.getAll()
-                        .lines()
-                        .filter(line -> line.contains("concordat.single-transaction=true at the initiator")))
-                .hasSize(3)
-                .anyMatch(line -> line.contains("work was refused"))
-                .anyMatch(line -> line.contains("a task failed"))
-                .anyMatch(line -> line.contains("a writing task was abandoned"));
-    }
-
-    @Test
     void executorBeanPropagatesTheTransactionToExistingThreads() throws Exception {
         ThreadPoolTaskExecutor executor = matrix.bean(ThreadPoolTaskExecutor.class);
         executor.submit(() -> {}).get();
@@ -220,7 +173,7 @@ class ThreadsIT {
     }
 
     @Test
-    void eightConcurrentTasksAreEightBranchesOfOneCommit() {
+    void eightConcurrentTasksShareOneBranch() {
         ThreadPoolTaskExecutor executor = matrix.bean(ThreadPoolTaskExecutor.class);
 
         global.alone(() -> {
@@ -232,7 +185,7 @@ class ThreadsIT {
 
         assertThat(matrix.coordinator().decisions()).singleElement().satisfies(request -> assertThat(
                         request.body().split("\"vote\":\"prepared\"", -1))
-                .hasSize(9));
+                .hasSize(2));
         assertThat(matrix.settledRows()).hasSize(8);
     }
 
@@ -315,35 +268,6 @@ class ThreadsIT {
     }
 
     @Test
-    void subscriptionThatIsNotAwaitedStaysIndependentWithAWarning(CapturedOutput log) {
-        CountDownLatch written = new CountDownLatch(1);
-
-        assertThatThrownBy(() -> global.alone(() -> {
-                    Mono.fromCallable(() -> write("independent"))
-                            .subscribeOn(Schedulers.boundedElastic())
-                            .subscribe(text -> written.countDown());
-                    await(written);
-                    throw new IllegalStateException("after all");
-                }))
-                .hasMessage("after all");
-
-        assertThat(matrix.settledRows()).containsExactly("independent");
-        assertThat(log.getAll().lines())
-                .filteredOn(line -> line.contains("calls subscribe()") && line.contains("StaysIndependent"))
-                .hasSize(1);
-    }
-
-    @Test
-    void subscriptionThatBypassesReactorsHookIsLoggedToo(CapturedOutput log) {
-        global.alone(() -> Mono.delay(Duration.ofMillis(1)).subscribe(new BaseSubscriber<Long>() {}));
-        global.alone(() -> Mono.delay(Duration.ofMillis(1)).flux().replay().connect());
-
-        assertThat(log.getAll().lines())
-                .filteredOn(line -> line.contains("calls subscribe()") && line.contains("IsLoggedToo"))
-                .hasSize(2);
-    }
-
-    @Test
     void subscriberThatRunsOnTheTransactionsThreadParticipates() {
         Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
         events.asFlux().contextWrite(context -> context.put("key", "value")).subscribe(this::write);
@@ -354,50 +278,8 @@ class ThreadsIT {
                 .subscribe());
     }
 
-    @Test
-    void writeWithoutAContextIsLoggedOnceAndCountedWhileATransactionIsOpen(CapturedOutput log) {
-        String url = matrix.url("/none");
-        ContextlessWork work = matrix.bean(ContextlessWork.class);
-        long before = work.count();
-
-        assertThat(Runner.JDK_POOL.run(this::insertReturning, url)).isNull();
-        assertThat(work.count()).isEqualTo(before);
-        global.alone(() -> {
-            assertThat(Runner.JDK_POOL.run(this::insertReturning, url)).isNull();
-            assertThat(Runner.COMMON_POOL.run(this::insertReturning, url)).isNull();
-            assertThat(Runner.JDK_POOL.run(() -> post("call").block(), url)).isNull();
-            assertThat(Runner.JDK_POOL.run(() -> matrix.bean(JdbcTemplate.class).queryForList("select 1"), url))
-                    .isNull();
-        });
-
-        assertThat(matrix.settledRows()).hasSize(4);
-        assertThat(work.count()).isEqualTo(before + 3);
-        assertThat(log.getAll())
-                .containsOnlyOnce("work=a write, at=" + ThreadsIT.class.getName() + ".insertReturning(");
-    }
-
     private void insertReturning() {
         matrix.bean(JdbcTemplate.class).queryForList("insert into card (text) values ('a') returning id");
-    }
-
-    @Test
-    void poolThreadThatATransactionStartedServesOtherCallers() {
-        ExecutorService pool = Executors.newFixedThreadPool(1);
-        CountDownLatch started = new CountDownLatch(1);
-        CountDownLatch otherIsDone = new CountDownLatch(1);
-        CompletableFuture<Void> transaction = CompletableFuture.runAsync(
-                () -> startPoolAndWait(pool, started, otherIsDone), task -> new Thread(task).start());
-        await(started);
-
-        try {
-            serveOtherCaller(pool);
-        } finally {
-            otherIsDone.countDown();
-            pool.shutdown();
-        }
-
-        join(transaction);
-        assertThat(matrix.settledRows()).containsExactly("other", "own");
     }
 
     private void serveOtherCaller(ExecutorService pool) {
@@ -413,21 +295,6 @@ class ThreadsIT {
             started.countDown();
             await(otherIsDone);
         });
-    }
-
-    @Test
-    void poolThreadThatATransactionStartedStillRejectsItsTasks() {
-        ExecutorService pool = Executors.newFixedThreadPool(1);
-
-        assertThatThrownBy(() -> global.alone(() -> {
-                    join(pool.submit(() -> {}));
-                    assertThatThrownBy(pool.submit(() -> ledger.write("a"))::get)
-                            .hasCauseInstanceOf(StrayThreadException.class);
-                }))
-                .hasMessageContaining("stray-thread");
-        pool.shutdown();
-
-        assertThat(matrix.settledRows()).isEmpty();
     }
 
     @Test
@@ -485,41 +352,6 @@ class ThreadsIT {
     }
 
     @Test
-    void scheduledWorkCannotWriteBeforeTheTransactionEnds() {
-        ThreadPoolTaskScheduler scheduler = matrix.bean(ThreadPoolTaskScheduler.class);
-        join(scheduler.submit(() -> {}));
-        List<Throwable> refusals = new ArrayList<>();
-        CountDownLatch ended = new CountDownLatch(1);
-        CompletableFuture<Void> written = new CompletableFuture<>();
-
-        assertThatThrownBy(() -> global.alone(() -> {
-                    CompletableFuture<Throwable> refused = new CompletableFuture<>();
-                    Object first = scheduler.schedule(
-                            () -> refused.complete(catchThrowable(() -> ledger.write("early"))), Instant.now());
-                    refusals.add(rootCause(refused.join()));
-                    assertThat(first).isNotNull();
-                    CompletableFuture<Void> begun = new CompletableFuture<>();
-                    Object second = scheduler.schedule(
-                            () -> {
-                                begun.complete(null);
-                                await(ended);
-                                ledger.write("afterwards");
-                                written.complete(null);
-                            },
-                            Instant.now());
-                    begun.join();
-                    assertThat(second).isNotNull();
-                }))
-                .isInstanceOf(GlobalTransactionAbortedException.class)
-                .hasMessageContaining("stray-thread");
-        ended.countDown();
-        written.join();
-
-        assertThat(refusals).singleElement().isInstanceOf(StrayThreadException.class);
-        assertThat(matrix.settledRows()).containsExactly("afterwards");
-    }
-
-    @Test
     void workThatDoesNotEndInTimeAbortsTheTransactionAndIsNamed() {
         CountDownLatch ended = new CountDownLatch(1);
         CompletableFuture<Throwable> late = new CompletableFuture<>();
@@ -545,13 +377,16 @@ class ThreadsIT {
     void responseWaitsForAsyncWorkAndReportsIt() {
         String branches = RestClient.create(matrix.url("/desk/a"))
                 .post()
-                .header("Concordat-Transaction", "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\"")
+                .header(
+                        "Concordat-Transaction",
+                        "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\";prepare=on-request;rules=single-transaction")
                 .retrieve()
                 .toBodilessEntity()
                 .getHeaders()
                 .getFirst("Concordat-Branches");
 
-        assertThat(branches).contains("\"1\"").contains("vote=prepared");
+        assertThat(branches).contains("\"1\"").contains("instance=");
+        matrix.client().order("prepare", "01J9ZZZZZZZZZZZZZZZZZZZZZZ", "1");
         assertThat(matrix.prepared()).isEqualTo(1);
     }
 
@@ -588,20 +423,6 @@ class ThreadsIT {
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("the future that hurriedFuture returned");
-        assertThat(matrix.settledRows()).isEmpty();
-    }
-
-    @Test
-    void resultsWhoseWorkIsDoneAfterTheDecisionAreRefused() {
-        assertThatThrownBy(() -> matrix.bean(Futures.Lazy.class).mono(() -> ledger.write("a")))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("returns a Mono")
-                .hasMessageContaining("CompletableFuture");
-        assertThatThrownBy(() -> futures.hidden(() -> {
-                    ledger.write("a");
-                    return "a";
-                }))
-                .hasMessageContaining("returned a");
         assertThat(matrix.settledRows()).isEmpty();
     }
 
@@ -652,8 +473,9 @@ class ThreadsIT {
             futures.mandatory(inside);
             futures.notSupported(outside);
             inside.run();
-            assertThatThrownBy(() -> futures.never(outside)).isInstanceOf(IllegalTransactionStateException.class);
         });
+        assertAbortsAfterARefusal(() ->
+                assertThatThrownBy(() -> futures.never(outside)).isInstanceOf(IllegalTransactionStateException.class));
     }
 
     @Test
@@ -668,13 +490,304 @@ class ThreadsIT {
 
     @Test
     void outsideIsRejectedIfALocalTransactionWouldIncludeTheWrite() {
-        global.alone(() -> ledger.writeAround(
+        assertAbortsAfterARefusal(() -> ledger.writeAround(
                 "a", () -> assertThatThrownBy(() -> GlobalTransactionContext.outside(() -> ledger.writeBare("b"))
                                 .run())
                         .isInstanceOf(IllegalTransactionStateException.class)
                         .hasMessageContaining("NOT_SUPPORTED")));
 
-        assertThat(matrix.settledRows()).containsExactly("a");
+        assertThat(matrix.settledRows()).isEmpty();
+    }
+
+    private void assertAbortsAfterARefusal(Runnable work) {
+        assertThatThrownBy(() -> global.alone(work))
+                .isInstanceOf(GlobalTransactionAbortedException.class)
+                .hasMessageContaining("branch-refused");
+    }
+
+    /** Tests early prepare, and what works differently or only logs a warning without strict mode. */
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    class WithoutDefaults {
+
+        @BeforeAll
+        void restart() {
+            matrix.close();
+            startWith(RunningNotes.EARLY_PREPARE);
+        }
+
+        /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
+        @Test
+        void unobservedRejectedWriteAborts() {
+            for (Runnable submission : fireAndForget(() -> ledger.writeBare("b"))) {
+                assertThatThrownBy(() -> global.alone(() -> {
+                            ledger.write("a");
+                            submission.run();
+                        }))
+                        .isInstanceOf(GlobalTransactionAbortedException.class);
+                assertThat(matrix.settledRows()).isEmpty();
+            }
+        }
+
+        @Test
+        void failureOfNonParticipatingWorkDoesNotAbort() {
+            for (Runnable submission : fireAndForget(ThreadsIT::fail)) {
+                global.alone(() -> {
+                    submission.run();
+                    ledger.write("a");
+                });
+                assertThat(matrix.settledRows()).containsExactly("a");
+                matrix.clear();
+            }
+        }
+
+        @Test
+        void warnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
+            RestClient client = matrix.bean(RestClient.Builder.class).build();
+            for (int i = 0; i < 2; i++) {
+                global.alone(() -> {
+                    assertThatThrownBy(() ->
+                            client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
+                    var unusedFailure = around.async(() ->
+                            client.post().uri(matrix.url("/missing")).retrieve().toBodilessEntity());
+                    OpenTasks tasks = BranchScope.current().orElseThrow().tasks();
+                    var unusedResult = around.async(() -> {
+                        Awaitility.await().pollInSameThread().until(tasks::hasMethodReturned);
+                        ledger.write("late");
+                    });
+                });
+            }
+
+            assertThat(matrix.settledRows()).containsExactly("late", "late");
+            assertThat(output.getAll()
+                            .lines()
+                            .filter(line -> line.contains("concordat.single-transaction=true at the initiator")))
+                    .hasSize(3)
+                    .anyMatch(line -> line.contains("work was refused"))
+                    .anyMatch(line -> line.contains("a task failed"))
+                    .anyMatch(line -> line.contains("a writing task was abandoned"));
+        }
+
+        @Test
+        void subscriptionThatIsNotAwaitedStaysIndependentWithAWarning(CapturedOutput log) {
+            CountDownLatch written = new CountDownLatch(1);
+
+            assertThatThrownBy(() -> global.alone(() -> {
+                        Mono.fromCallable(() -> write("independent"))
+                                .subscribeOn(Schedulers.boundedElastic())
+                                .subscribe(text -> written.countDown());
+                        await(written);
+                        throw new IllegalStateException("after all");
+                    }))
+                    .hasMessage("after all");
+
+            assertThat(matrix.settledRows()).containsExactly("independent");
+            assertThat(log.getAll().lines())
+                    .filteredOn(line -> line.contains("calls subscribe()") && line.contains("StaysIndependent"))
+                    .hasSize(1);
+        }
+
+        @Test
+        void subscriptionThatBypassesReactorsHookIsLoggedToo(CapturedOutput log) {
+            global.alone(() -> Mono.delay(Duration.ofMillis(1)).subscribe(new BaseSubscriber<Long>() {}));
+            global.alone(() -> Mono.delay(Duration.ofMillis(1)).flux().replay().connect());
+
+            assertThat(log.getAll().lines())
+                    .filteredOn(line -> line.contains("calls subscribe()") && line.contains("IsLoggedToo"))
+                    .hasSize(2);
+        }
+
+        @Test
+        void writeWithoutAContextIsLoggedOnceAndCountedWhileATransactionIsOpen(CapturedOutput log) {
+            String url = matrix.url("/none");
+            ContextlessWork work = matrix.bean(ContextlessWork.class);
+            long before = work.count();
+
+            assertThat(Runner.JDK_POOL.run(ThreadsIT.this::insertReturning, url))
+                    .isNull();
+            assertThat(work.count()).isEqualTo(before);
+            global.alone(() -> {
+                assertThat(Runner.JDK_POOL.run(ThreadsIT.this::insertReturning, url))
+                        .isNull();
+                assertThat(Runner.COMMON_POOL.run(ThreadsIT.this::insertReturning, url))
+                        .isNull();
+                assertThat(Runner.JDK_POOL.run(() -> post("call").block(), url)).isNull();
+                assertThat(Runner.JDK_POOL.run(
+                                () -> matrix.bean(JdbcTemplate.class).queryForList("select 1"), url))
+                        .isNull();
+            });
+
+            assertThat(matrix.settledRows()).hasSize(4);
+            assertThat(work.count()).isEqualTo(before + 3);
+            assertThat(log.getAll())
+                    .containsOnlyOnce("work=a write, at=" + ThreadsIT.class.getName() + ".insertReturning(");
+        }
+
+        @Test
+        void poolThreadThatATransactionStartedServesOtherCallers() {
+            ExecutorService pool = Executors.newFixedThreadPool(1);
+            CountDownLatch started = new CountDownLatch(1);
+            CountDownLatch otherIsDone = new CountDownLatch(1);
+            CompletableFuture<Void> transaction = CompletableFuture.runAsync(
+                    () -> startPoolAndWait(pool, started, otherIsDone), task -> new Thread(task).start());
+            await(started);
+
+            try {
+                serveOtherCaller(pool);
+            } finally {
+                otherIsDone.countDown();
+                pool.shutdown();
+            }
+
+            join(transaction);
+            assertThat(matrix.settledRows()).containsExactly("other", "own");
+        }
+
+        @Test
+        void poolThreadThatATransactionStartedStillRejectsItsTasks() {
+            ExecutorService pool = Executors.newFixedThreadPool(1);
+
+            assertThatThrownBy(() -> global.alone(() -> {
+                        join(pool.submit(() -> {}));
+                        assertThatThrownBy(pool.submit(() -> ledger.write("a"))::get)
+                                .hasCauseInstanceOf(StrayThreadException.class);
+                    }))
+                    .hasMessageContaining("stray-thread");
+            pool.shutdown();
+
+            assertThat(matrix.settledRows()).isEmpty();
+        }
+
+        @Test
+        void scheduledWorkCannotWriteBeforeTheTransactionEnds() {
+            ThreadPoolTaskScheduler scheduler = matrix.bean(ThreadPoolTaskScheduler.class);
+            join(scheduler.submit(() -> {}));
+            List<Throwable> refusals = new ArrayList<>();
+            CountDownLatch ended = new CountDownLatch(1);
+            CompletableFuture<Void> written = new CompletableFuture<>();
+
+            assertThatThrownBy(() -> global.alone(() -> {
+                        CompletableFuture<Throwable> refused = new CompletableFuture<>();
+                        Object first = scheduler.schedule(
+                                () -> refused.complete(catchThrowable(() -> ledger.write("early"))), Instant.now());
+                        refusals.add(rootCause(refused.join()));
+                        assertThat(first).isNotNull();
+                        CompletableFuture<Void> begun = new CompletableFuture<>();
+                        Object second = scheduler.schedule(
+                                () -> {
+                                    begun.complete(null);
+                                    await(ended);
+                                    ledger.write("afterwards");
+                                    written.complete(null);
+                                },
+                                Instant.now());
+                        begun.join();
+                        assertThat(second).isNotNull();
+                    }))
+                    .isInstanceOf(GlobalTransactionAbortedException.class)
+                    .hasMessageContaining("stray-thread");
+            ended.countDown();
+            written.join();
+
+            assertThat(refusals).singleElement().isInstanceOf(StrayThreadException.class);
+            assertThat(matrix.settledRows()).containsExactly("afterwards");
+        }
+
+        @Test
+        void resultsWhoseWorkIsDoneAfterTheDecisionAreRefused() {
+            assertThatThrownBy(() -> matrix.bean(Futures.Lazy.class).mono(() -> ledger.write("a")))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("returns a Mono")
+                    .hasMessageContaining("CompletableFuture");
+            assertThatThrownBy(() -> futures.hidden(() -> {
+                        ledger.write("a");
+                        return "a";
+                    }))
+                    .hasMessageContaining("returned a");
+            assertThat(matrix.settledRows()).isEmpty();
+        }
+
+        @Test
+        void eightConcurrentTasksAreEightBranchesOfOneCommit() {
+            ThreadPoolTaskExecutor executor = matrix.bean(ThreadPoolTaskExecutor.class);
+
+            global.alone(() -> {
+                for (int i = 0; i < 8; i++) {
+                    int number = i;
+                    executor.execute(() -> ledger.write("row" + number));
+                }
+            });
+
+            assertThat(matrix.coordinator().decisions()).singleElement().satisfies(request -> assertThat(
+                            request.body().split("\"vote\":\"prepared\"", -1))
+                    .hasSize(9));
+            assertThat(matrix.settledRows()).hasSize(8);
+        }
+
+        @Test
+        void responseWaitsForAsyncWorkAndReportsIt() {
+            String branches = RestClient.create(matrix.url("/desk/a"))
+                    .post()
+                    .header("Concordat-Transaction", "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\"")
+                    .retrieve()
+                    .toBodilessEntity()
+                    .getHeaders()
+                    .getFirst("Concordat-Branches");
+
+            assertThat(branches).contains("\"1\"").contains("vote=prepared");
+            assertThat(matrix.prepared()).isEqualTo(1);
+        }
+
+        @Test
+        void outsideIsRejectedIfALocalTransactionWouldIncludeTheWrite() {
+            global.alone(() -> ledger.writeAround(
+                    "a", () -> assertThatThrownBy(() -> GlobalTransactionContext.outside(() -> ledger.writeBare("b"))
+                                    .run())
+                            .isInstanceOf(IllegalTransactionStateException.class)
+                            .hasMessageContaining("NOT_SUPPORTED")));
+
+            assertThat(matrix.settledRows()).containsExactly("a");
+        }
+
+        @Test
+        void anAsyncMethodJoinsItsCallersTransaction() {
+            ThreadsIT.this.anAsyncMethodJoinsItsCallersTransaction();
+        }
+
+        @Test
+        void unobservedAsyncFailureAborts() {
+            ThreadsIT.this.unobservedAsyncFailureAborts();
+        }
+
+        @Test
+        void callsJoinedByFlatMapParticipateWithoutAnyProperty() {
+            ThreadsIT.this.callsJoinedByFlatMapParticipateWithoutAnyProperty();
+        }
+
+        @Test
+        void blockingOnASharedPipelineParticipates() {
+            ThreadsIT.this.blockingOnASharedPipelineParticipates();
+        }
+
+        @Test
+        void stagesOfAPipelinesFutureParticipate() {
+            ThreadsIT.this.stagesOfAPipelinesFutureParticipate();
+        }
+
+        @Test
+        void pipelinesParticipateWithAnyOperatorAndScheduler() {
+            ThreadsIT.this.pipelinesParticipateWithAnyOperatorAndScheduler();
+        }
+
+        @Test
+        void subscriberThatRunsOnTheTransactionsThreadParticipates() {
+            ThreadsIT.this.subscriberThatRunsOnTheTransactionsThreadParticipates();
+        }
+
+        @Test
+        void strayThreadCannotWrite() {
+            ThreadsIT.this.strayThreadCannotWrite();
+        }
     }
 
     private static @org.jspecify.annotations.Nullable Throwable onNewThread(Runnable work) {

@@ -130,10 +130,6 @@ final class StatementsService implements AutoCloseable {
     }
 
     StatementsService(boolean postgres) {
-        this(postgres, false);
-    }
-
-    StatementsService(boolean postgres, boolean strict) {
         this.postgres = postgres;
         if (postgres) {
             createPostgresSchemas();
@@ -151,7 +147,7 @@ final class StatementsService implements AutoCloseable {
                                         + " create function lock_session(int) returns void language sql as 'select pg_advisory_lock($1)'"
                                 : "create function add_item(n text) returns int deterministic begin insert into item (name) values (n); return 1; end");
         mainPool = pool("main");
-        context = start(strict);
+        context = start();
         jdbc = jdbc("main");
         local = new TransactionTemplate(bean(JdbcTransactionManager.class));
     }
@@ -191,7 +187,7 @@ final class StatementsService implements AutoCloseable {
         schemas.put("clerk", MySqlDriver.MARIADB.of(server.createDatabase()));
     }
 
-    private ConfigurableApplicationContext start(boolean strict) {
+    private ConfigurableApplicationContext start() {
         StubCoordinator coordinator = new StubCoordinator();
         resources.add(0, coordinator);
         String excluded = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
@@ -214,8 +210,7 @@ final class StatementsService implements AutoCloseable {
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + excluded,
-                        "--concordat.single-transaction=true",
-                        "--concordat.strict=" + strict,
+                        "--concordat.defaults=2027",
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.start-wait=0s",

@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("long")
 class StrictPostgresIT {
 
-    private final StatementsService service = InstalledPostgres.preferredIn(() -> new StatementsService(true, true));
+    private final StatementsService service = InstalledPostgres.preferredIn(() -> new StatementsService(true));
     private final JdbcTemplate jdbc = service.jdbc;
 
     StrictPostgresIT() {

@@ -30,6 +30,11 @@ public class Journeys {
         work.run();
     }
 
+    @GlobalTransactional(prepare = Prepare.ON_RETURN)
+    public void runWithEarlyPrepare(Work work) throws Exception {
+        work.run();
+    }
+
     @GlobalTransactional(timeout = "1ms")
     public void runHurried(Work work) throws Exception {
         work.run();

@@ -45,6 +45,11 @@ public class NotesController {
         return notes.readInTransaction().size();
     }
 
+    @PostMapping("/read-only")
+    public int readOnly() {
+        return notes.readOnly().size();
+    }
+
     @PostMapping("/idle")
     public void idle() {}
 

@@ -1,5 +1,7 @@
 package dev.concordat.participant.testapp;
 
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import dev.concordat.verification.support.WarmContexts;
@@ -129,6 +131,20 @@ public final class RunningNotes implements AutoCloseable {
         return query("select gid from pg_prepared_xacts where database = current_database() order by gid");
     }
 
+    /** Returns the prepared transactions and the sessions of the held branches. */
+    public List<String> unfinished() {
+        return query("select gid from pg_prepared_xacts where database = current_database() union all"
+                + " select application_name from pg_stat_activity where datname = current_database()"
+                + " and application_name like 'held %' and state like 'idle in transaction%'");
+    }
+
+    /** Commits the prepared transactions, and returns the notes that this adds. */
+    public List<String> commitPrepared() {
+        List<String> before = notes();
+        prepared().forEach(gid -> execute("commit prepared '" + gid + "'"));
+        return notes().stream().filter(note -> !before.contains(note)).toList();
+    }
+
     /** Fence rows, as {@code branch kind}. */
     public List<String> fence() {
         return query("select branch || ' ' || kind from concordat_fence order by 1");
@@ -160,6 +176,12 @@ public final class RunningNotes implements AutoCloseable {
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Aborts the branches that got no decision, whose locks would block {@link #clear} until their deadline. */
+    public void abortUnfinished() {
+        ResourceRouter router = bean(ResourceRouter.class);
+        router.inDoubt().forEach(open -> router.execute(Order.ABORT, open.branch()));
     }
 
     /** Empties the tables and removes the prepared transactions. */
