@@ -10,6 +10,7 @@ import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
@@ -45,6 +46,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GrpcChannelFactory;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -83,7 +85,7 @@ class TestKitTest {
 
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
-        registry.add("concordat.strict", () -> "false");
+        registry.add("concordat.participant.padded-xa-names", () -> "false");
         registry.add("spring.datasource.url", DATABASE::url);
         registry.add("spring.datasource.username", DATABASE::user);
         registry.add("spring.datasource.password", DATABASE::password);
@@ -96,8 +98,9 @@ class TestKitTest {
     }
 
     @Test
-    void defaultsApplyExceptForADynamicProperty(@Autowired ScopePolicy policy) {
-        assertThat(policy).returns(true, ScopePolicy::singleTransaction).returns(false, ScopePolicy::strict);
+    void defaultsApplyExceptForADynamicProperty(@Autowired ScopePolicy policy, @Autowired Environment environment) {
+        assertThat(policy).returns(true, ScopePolicy::singleTransaction).returns(true, ScopePolicy::strict);
+assertThat(Defaults.isSet(environment, "concordat.participant.padded-xa-names")).isFalse();
     }
 
     @Test

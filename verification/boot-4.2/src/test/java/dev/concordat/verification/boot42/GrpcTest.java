@@ -9,7 +9,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.Prepare;
+import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
@@ -56,11 +56,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,16 +86,20 @@ import org.springframework.grpc.client.GrpcChannelFactory;
 import org.springframework.grpc.server.exception.GrpcExceptionHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** Runs Spring Boot's gRPC starters in a service without a servlet container, which calls itself. */
-@SpringBootTest(classes = GrpcTest.Application.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = GrpcTest.RECOMMENDED)
+@ContextConfiguration(classes = GrpcTest.Application.class)
 @ConcordatTest(stubbedCallees = false)
 @ExtendWith(OutputCaptureExtension.class)
 @DirtiesContext
 @Tag("long")
 class GrpcTest {
+
+static final String RECOMMENDED = "concordat.defaults=2027";
 
     @AutoClose
     private static final LocalPostgres SERVER = LocalPostgres.start();
@@ -99,8 +107,6 @@ class GrpcTest {
     private static final Database DATABASE = SERVER.createDatabase();
     private static final int PORT = Ports.free();
     private static final AtomicInteger SERVERS = new AtomicInteger();
-    private static final GlobalTransactionOptions CONVERSATION =
-            GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_REQUEST);
     private static final GlobalTransactionOptions SNAPSHOT = GlobalTransactionOptions.DEFAULTS.withSnapshot("stock");
 
     private final List<Runnable> cleanup = new ArrayList<>();
@@ -302,31 +308,14 @@ class GrpcTest {
     }
 
     @Test
-    void onlyTheWinningHedgeOfAChannelBeanCommits() {
-        commit(() -> call(hedging, "hedged"));
-        assertThat(items()).containsExactly("hedged");
-    }
-
-    @Test
-    void aCalledServiceMayHedge() {
-        commit(() -> call(channel, "nested"));
-        assertThat(items()).containsExactly("hedged");
-    }
-
-    @Test
     void aConversationFindsItsInstance() {
         int port = Ports.free();
-        try (ConfigurableApplicationContext other = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties(settings(port))
-                .initializers(context ->
-                        context.getBeanFactory().registerSingleton("coordinator", concordat.connectionDetails()))
-                .run()) {
+        try (ConfigurableApplicationContext other = startInstance(port, RECOMMENDED)) {
             assertThat(other.isRunning()).isTrue();
             Channel second = channelTo(port);
             Channel balanced = alternatingWith(second);
 
-            String seen = global.execute(CONVERSATION, transaction -> {
+            String seen = global.execute(transaction -> {
                 call(balanced, "held");
                 assertThatThrownBy(() -> call(second, "astray")).hasMessageContaining("held-elsewhere");
                 return call(balanced, "count");
@@ -350,12 +339,23 @@ class GrpcTest {
         assertThat(items()).containsExactly("later");
     }
 
-    @Test
-    void anUnlistedHostIsReadOnly() {
-        Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
-        commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
-        assertAborts("unlisted-host", () -> assertFails(() -> call(unlisted, "plain")));
-    }
+@Test
+void anUnlistedHostIsNotCalled() {
+Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
+assertThatThrownBy(() -> commit(() -> call(unlisted, "count"))).hasStackTraceContaining("is not called");
+}
+
+@Test
+void aListedServerWithoutTheStarterAborts() throws IOException {
+Channel plain = withoutStarter();
+assertAborts("no-participant", () -> call(plain, "count"));
+}
+
+@Test
+void anEarlierStreamToAServerWithoutTheStarterIsRejected() throws IOException {
+StreamObserver<String> requests = chat(withoutStarter(), new Messages());
+assertAborts("streaming-call", () -> assertThatThrownBy(() -> requests.onNext("inside")).hasMessageContaining("opened outside"));
+}
 
     @Test
     void anExcludedHostCommitsImmediately() {
@@ -376,30 +376,8 @@ class GrpcTest {
     @Test
     void aStrayThreadMayNotWrite() {
         assertAborts("stray-thread", () -> CompletableFuture.runAsync(
-                        () -> assertFails(() -> call(channel, "plain")), task -> new Thread(task).start())
+                        () -> assertThatThrownBy(() -> call(channel, "plain")).isInstanceOf(StrayThreadException.class), task -> new Thread(task).start())
                 .join());
-    }
-
-    @Test
-    void aListedServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
-        Server server = ServerBuilder.forPort(0)
-                .executor(task -> new Thread(GlobalTransactionContext.outside(task)).start())
-                .addService(stock)
-                .build()
-                .start();
-        try {
-            Channel plain = channelTo(server.getPort());
-            commit(() -> {
-                assertFails(() -> call(plain, "error"));
-                call(plain, "count");
-                stream(plain, "count");
-                call(channel, "kept");
-            });
-            assertThat(items()).containsExactlyInAnyOrder("error", "kept");
-            assertThat(log).containsOnlyOnce("responded without Concordat-Branches");
-        } finally {
-            server.shutdownNow();
-        }
     }
 
     @Test
@@ -416,9 +394,13 @@ class GrpcTest {
                     channelTo(server.getPort()), transaction.grpc().interceptor());
             call(enlisted, "plain");
             assertFails(() -> call(enlisted, "thrown"));
-            assertThatThrownBy(() -> stream(enlisted, "streamed")).hasMessageContaining("UNIMPLEMENTED");
             assertThat(items()).isEmpty();
             transaction.commit();
+
+CallerTransaction refused = concordat.begin();
+Channel streaming = ClientInterceptors.intercept(channelTo(server.getPort()), refused.grpc().interceptor());
+assertThatThrownBy(() -> stream(streaming, "streamed")).hasMessageContaining("UNIMPLEMENTED");
+assertThatThrownBy(refused::commit).hasMessageContaining("branch-refused");
             assertThat(items()).containsExactly("plain");
         } finally {
             server.shutdownNow();
@@ -462,8 +444,13 @@ class GrpcTest {
 
     @Test
     void aProxyThatRemovesTheTrailersAborts() throws IOException {
-        Channel stripped = inProcess(server -> server.intercept(joining).intercept(GrpcTest::removeTrailers));
-        assertAborts("no-participant", () -> call(stripped, "count"));
+// A request that uses the database would leave an unreported branch open until its deadline.
+assertAbortsWithoutTrailers("ping");
+    }
+
+private void assertAbortsWithoutTrailers(String request) throws IOException {
+Channel stripped = inProcess(server -> server.intercept(joining).intercept(GrpcTest::removeTrailers));
+        assertAborts("no-participant", () -> call(stripped, request));
     }
 
     private static <Q, R> ServerCall.Listener<Q> removeTrailers(
@@ -514,17 +501,6 @@ class GrpcTest {
     }
 
     @Test
-    void anEarlierStreamToAServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
-        Messages responses = new Messages();
-        StreamObserver<String> requests = chat(withoutStarter(), responses);
-        for (String item : List.of("first", "second")) {
-            commit(() -> requests.onNext(item));
-            assertThat(responses.take()).isEqualTo("added");
-        }
-        assertThat(log).containsOnlyOnce("gRPC stream that was opened outside");
-    }
-
-    @Test
     void aConsistentReadRejectsAnEarlierStream() {
         Iterator<String> earlier = subscribe(channel);
         assertThatThrownBy(() -> global.execute(SNAPSHOT, transaction -> earlier.next()))
@@ -561,6 +537,121 @@ class GrpcTest {
             binding.close();
         }
     }
+
+/** The caller is a second instance, with early prepare and without strict mode. */
+@Nested
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class WithoutDefaults {
+
+private ConfigurableApplicationContext caller;
+
+@BeforeAll
+void startCaller() {
+caller = startInstance(Ports.free());
+global = caller.getBean(GlobalTransactionTemplate.class);
+channels = caller.getBean(GrpcChannelFactory.class);
+propagation = caller.getBean(GrpcClientPropagation.class);
+hedging = caller.getBean(ManagedChannel.class);
+}
+
+@AfterAll
+void stopCaller() {
+caller.close();
+}
+
+    @Test
+    void onlyTheWinningHedgeOfAChannelBeanCommits() {
+        commit(() -> call(hedging, "hedged"));
+        assertThat(items()).containsExactly("hedged");
+    }
+
+    @Test
+    void aCalledServiceMayHedge() {
+        commit(() -> call(channel, "nested"));
+        assertThat(items()).containsExactly("hedged");
+    }
+
+    @Test
+    void aStrayThreadMayNotWrite() {
+        assertAborts("stray-thread", () -> CompletableFuture.runAsync(
+                        () -> assertFails(() -> call(channel, "plain")), task -> new Thread(task).start())
+                .join());
+    }
+
+    @Test
+    void anUnlistedHostIsReadOnly() {
+        Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
+        commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
+        assertAborts("unlisted-host", () -> assertFails(() -> call(unlisted, "plain")));
+    }
+
+    @Test
+    void aListedServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
+        Server server = ServerBuilder.forPort(0)
+                .executor(task -> new Thread(GlobalTransactionContext.outside(task)).start())
+                .addService(stock)
+                .build()
+                .start();
+        try {
+            Channel plain = channelTo(server.getPort());
+            commit(() -> {
+                assertFails(() -> call(plain, "error"));
+                call(plain, "count");
+                stream(plain, "count");
+                call(channel, "kept");
+            });
+            assertThat(items()).containsExactlyInAnyOrder("error", "kept");
+            assertThat(log).containsOnlyOnce("responded without Concordat-Branches");
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void anEarlierStreamToAServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
+        Messages responses = new Messages();
+        StreamObserver<String> requests = chat(withoutStarter(), responses);
+        for (String item : List.of("first", "second")) {
+            commit(() -> requests.onNext(item));
+            assertThat(responses.take()).isEqualTo("added");
+        }
+        assertThat(log).containsOnlyOnce("gRPC stream that was opened outside");
+    }
+
+@Test
+void aCallCommitsAndAbortsWithItsTransaction() {
+GrpcTest.this.aCallCommitsAndAbortsWithItsTransaction("plain");
+}
+
+@Test
+void aFailedCallLeavesNothing() {
+GrpcTest.this.aFailedCallLeavesNothing("error");
+}
+
+@Test
+void aChannelsRetryGetsItsOwnBranch() {
+GrpcTest.this.aChannelsRetryGetsItsOwnBranch();
+}
+
+@Test
+void aProxyThatRemovesTheTrailersAborts() throws Exception {
+assertAbortsWithoutTrailers("count");
+}
+
+@Test
+void aTransactionMayNotSendOnAnEarlierStream() {
+GrpcTest.this.aTransactionMayNotSendOnAnEarlierStream();
+}
+}
+
+private ConfigurableApplicationContext startInstance(int port, String... properties) {
+return new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .properties(settings(port)).properties(properties)
+                .initializers(context ->
+                        context.getBeanFactory().registerSingleton("coordinator", concordat.connectionDetails()))
+                .run();
+}
 
     private Channel alternatingWith(Channel second) {
         AtomicInteger turn = new AtomicInteger();

@@ -89,17 +89,16 @@ class DubboTest {
         LocalPostgres server = own(LocalPostgres.start());
         URI coordinator = own(new InMemoryCoordinator("concordat")).url();
         Database items = server.createDatabase();
-        String[] settings = {"concordat.strict=true", "concordat.participant.drain=1m", SECRET};
-        stock = own(new Node("stock", items, coordinator, Node.Application.class, settings));
-        otherStock = own(new Node("stock", items, coordinator, Node.Application.class, settings));
+        String drain = "concordat.participant.drain=1m";
+        stock = own(new Node("stock", items, coordinator, Node.Application.class, drain, SECRET));
+        // This instance has not adopted the setting, and follows the rules of its caller.
+otherStock = own(new Node("stock", items, coordinator, Node.Application.class, drain, SECRET, "concordat.single-transaction=false"));
         facade = own(new Facade(stock.url("dubbo")));
         shop = own(new Node(
                 "shop",
                 server.createDatabase(),
                 coordinator,
                 Shop.class,
-                "concordat.strict=true",
-                "concordat.single-transaction=true",
                 SECRET,
                 "concordat.propagation.excluded-hosts=ids," + Stock.class.getName() + "/addUnique",
                 "stock.url=" + stock.url("tri")));
@@ -427,9 +426,9 @@ class DubboTest {
 
     @Test
     void withoutTheSettingACallIsLoggedOnce(CapturedOutput output) {
-        Stock remote = stock.refer(shop.url("dubbo"));
+        Stock remote = otherStock.refer(shop.url("dubbo"));
 
-        assertThatThrownBy(() -> stock.bean(GlobalTransactionTemplate.class).execute(transaction -> {
+        assertThatThrownBy(() -> otherStock.bean(GlobalTransactionTemplate.class).execute(transaction -> {
                     remote.add("first");
                     remote.add("second");
                     throw new PlannedException();
