@@ -13,6 +13,7 @@ import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.TestCa;
 import java.io.IOException;
@@ -46,9 +47,8 @@ class ForwardedCallsIT {
     private static final String FORM = "application/x-www-form-urlencoded";
 
     private final TestCa authority = TestCa.named("private");
-    private final HttpClient http = HttpClient.newBuilder()
-            .sslContext(authority.issue("customer").sslContext(authority))
-            .build();
+    private final HttpClient http =
+            new Http(LIMIT, authority.issue("customer").sslContext(authority)).client();
     private final Signatures signatures = new Signatures(List.of(ScriptServices.SECRET), false, InstantSource.system());
     private final ScriptServices services =
             new ScriptServices(null, SharedServers.shared().coordinator());

@@ -9,6 +9,7 @@ import dev.concordat.verification.bookshop.Checkout;
 import dev.concordat.verification.bookshop.Sales;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.TestCa;
@@ -16,7 +17,6 @@ import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,10 +128,9 @@ class MutualTlsIT {
     }
 
     private HttpResponse<String> send(SSLContext context, String path) throws IOException, InterruptedException {
-        try (HttpClient client = HttpClient.newBuilder().sslContext(context).build()) {
-            return client.send(
-                    HttpRequest.newBuilder(URI.create(node.url() + path)).build(),
-                    HttpResponse.BodyHandlers.ofString());
+        Http http = new Http(LIMIT, context);
+        try (HttpClient connections = http.client()) {
+            return http.get(URI.create(node.url() + path));
         }
     }
 
