@@ -5,8 +5,11 @@ RUN useradd --system --uid 10001 --create-home concordat \
 USER concordat
 WORKDIR /home/concordat
 # A training run during the image build creates an AOT cache, which halves a node's startup time.
-RUN --mount=type=bind,source=target/concordat-coordinator.jar,target=/tmp/concordat-coordinator.jar \
-    java -jar /tmp/concordat-coordinator.jar unpack --to=/opt/concordat
+# It mounts the whole context, because the mount of a missing jar would fail without naming the remedy.
+RUN --mount=type=bind,target=/tmp/context \
+    jar=/tmp/context/target/concordat-coordinator.jar; \
+    test -f $jar || { echo "${jar##*/} is missing. Build it first: mvn -Dmaven.test.skip package" >&2; exit 1; }; \
+    java -jar $jar unpack --to=/opt/concordat
 VOLUME /data
 EXPOSE 8700 8800
 ENV CONCORDAT_DATADIR=/data

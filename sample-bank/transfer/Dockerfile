@@ -4,8 +4,11 @@ RUN useradd --system --uid 10001 --create-home concordat && mkdir /opt/transfer 
 USER concordat
 WORKDIR /opt/transfer
 # A training run during the image build, without a database, creates an AOT cache that halves the startup time.
-RUN --mount=type=bind,source=target/concordat-sample-transfer.jar,target=/tmp/transfer.jar \
-    java -Djarmode=tools -jar /tmp/transfer.jar extract --destination . \
+# It mounts the whole context, because the mount of a missing jar would fail without naming the remedy.
+RUN --mount=type=bind,target=/tmp/context \
+    jar=/tmp/context/target/concordat-sample-transfer.jar; \
+    test -f $jar || { echo "${jar##*/} is missing. Build it first: mvn -Dmaven.test.skip package" >&2; exit 1; }; \
+    java -Djarmode=tools -jar $jar extract --destination . --application-filename transfer.jar \
  && mkdir transfer-data \
  && java -XX:AOTCacheOutput=transfer.aot -Xlog:aot=off -Dspring.context.exit=onRefresh -jar transfer.jar \
          --spring.flyway.enabled=false --spring.data.jdbc.dialect=postgresql --logging.level.root=off \
