@@ -100,7 +100,8 @@ class TestKitTest {
     @Test
     void defaultsApplyExceptForADynamicProperty(@Autowired ScopePolicy policy, @Autowired Environment environment) {
         assertThat(policy).returns(true, ScopePolicy::singleTransaction).returns(true, ScopePolicy::strict);
-assertThat(Defaults.isSet(environment, "concordat.participant.padded-xa-names")).isFalse();
+        assertThat(Defaults.isSet(environment, "concordat.participant.padded-xa-names"))
+                .isFalse();
     }
 
     @Test

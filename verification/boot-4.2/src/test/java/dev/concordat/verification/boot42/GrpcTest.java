@@ -99,7 +99,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @Tag("long")
 class GrpcTest {
 
-static final String RECOMMENDED = "concordat.defaults=2027";
+    static final String RECOMMENDED = "concordat.defaults=2027";
 
     @AutoClose
     private static final LocalPostgres SERVER = LocalPostgres.start();
@@ -339,23 +339,24 @@ static final String RECOMMENDED = "concordat.defaults=2027";
         assertThat(items()).containsExactly("later");
     }
 
-@Test
-void anUnlistedHostIsNotCalled() {
-Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
-assertThatThrownBy(() -> commit(() -> call(unlisted, "count"))).hasStackTraceContaining("is not called");
-}
+    @Test
+    void anUnlistedHostIsNotCalled() {
+        Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
+        assertThatThrownBy(() -> commit(() -> call(unlisted, "count"))).hasStackTraceContaining("is not called");
+    }
 
-@Test
-void aListedServerWithoutTheStarterAborts() throws IOException {
-Channel plain = withoutStarter();
-assertAborts("no-participant", () -> call(plain, "count"));
-}
+    @Test
+    void aListedServerWithoutTheStarterAborts() throws IOException {
+        Channel plain = withoutStarter();
+        assertAborts("no-participant", () -> call(plain, "count"));
+    }
 
-@Test
-void anEarlierStreamToAServerWithoutTheStarterIsRejected() throws IOException {
-StreamObserver<String> requests = chat(withoutStarter(), new Messages());
-assertAborts("streaming-call", () -> assertThatThrownBy(() -> requests.onNext("inside")).hasMessageContaining("opened outside"));
-}
+    @Test
+    void anEarlierStreamToAServerWithoutTheStarterIsRejected() throws IOException {
+        StreamObserver<String> requests = chat(withoutStarter(), new Messages());
+        assertAborts("streaming-call", () -> assertThatThrownBy(() -> requests.onNext("inside"))
+                .hasMessageContaining("opened outside"));
+    }
 
     @Test
     void anExcludedHostCommitsImmediately() {
@@ -376,7 +377,8 @@ assertAborts("streaming-call", () -> assertThatThrownBy(() -> requests.onNext("i
     @Test
     void aStrayThreadMayNotWrite() {
         assertAborts("stray-thread", () -> CompletableFuture.runAsync(
-                        () -> assertThatThrownBy(() -> call(channel, "plain")).isInstanceOf(StrayThreadException.class), task -> new Thread(task).start())
+                        () -> assertThatThrownBy(() -> call(channel, "plain")).isInstanceOf(StrayThreadException.class),
+                        task -> new Thread(task).start())
                 .join());
     }
 
@@ -397,10 +399,11 @@ assertAborts("streaming-call", () -> assertThatThrownBy(() -> requests.onNext("i
             assertThat(items()).isEmpty();
             transaction.commit();
 
-CallerTransaction refused = concordat.begin();
-Channel streaming = ClientInterceptors.intercept(channelTo(server.getPort()), refused.grpc().interceptor());
-assertThatThrownBy(() -> stream(streaming, "streamed")).hasMessageContaining("UNIMPLEMENTED");
-assertThatThrownBy(refused::commit).hasMessageContaining("branch-refused");
+            CallerTransaction refused = concordat.begin();
+            Channel streaming = ClientInterceptors.intercept(
+                    channelTo(server.getPort()), refused.grpc().interceptor());
+            assertThatThrownBy(() -> stream(streaming, "streamed")).hasMessageContaining("UNIMPLEMENTED");
+            assertThatThrownBy(refused::commit).hasMessageContaining("branch-refused");
             assertThat(items()).containsExactly("plain");
         } finally {
             server.shutdownNow();
@@ -444,12 +447,12 @@ assertThatThrownBy(refused::commit).hasMessageContaining("branch-refused");
 
     @Test
     void aProxyThatRemovesTheTrailersAborts() throws IOException {
-// A request that uses the database would leave an unreported branch open until its deadline.
-assertAbortsWithoutTrailers("ping");
+        // A request that uses the database would leave an unreported branch open until its deadline.
+        assertAbortsWithoutTrailers("ping");
     }
 
-private void assertAbortsWithoutTrailers(String request) throws IOException {
-Channel stripped = inProcess(server -> server.intercept(joining).intercept(GrpcTest::removeTrailers));
+    private void assertAbortsWithoutTrailers(String request) throws IOException {
+        Channel stripped = inProcess(server -> server.intercept(joining).intercept(GrpcTest::removeTrailers));
         assertAborts("no-participant", () -> call(stripped, request));
     }
 
@@ -538,120 +541,121 @@ Channel stripped = inProcess(server -> server.intercept(joining).intercept(GrpcT
         }
     }
 
-/** The caller is a second instance, with early prepare and without strict mode. */
-@Nested
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class WithoutDefaults {
+    /** The caller is a second instance, with early prepare and without strict mode. */
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    class WithoutDefaults {
 
-private ConfigurableApplicationContext caller;
+        private ConfigurableApplicationContext caller;
 
-@BeforeAll
-void startCaller() {
-caller = startInstance(Ports.free());
-global = caller.getBean(GlobalTransactionTemplate.class);
-channels = caller.getBean(GrpcChannelFactory.class);
-propagation = caller.getBean(GrpcClientPropagation.class);
-hedging = caller.getBean(ManagedChannel.class);
-}
+        @BeforeAll
+        void startCaller() {
+            caller = startInstance(Ports.free());
+            global = caller.getBean(GlobalTransactionTemplate.class);
+            channels = caller.getBean(GrpcChannelFactory.class);
+            propagation = caller.getBean(GrpcClientPropagation.class);
+            hedging = caller.getBean(ManagedChannel.class);
+        }
 
-@AfterAll
-void stopCaller() {
-caller.close();
-}
+        @AfterAll
+        void stopCaller() {
+            caller.close();
+        }
 
-    @Test
-    void onlyTheWinningHedgeOfAChannelBeanCommits() {
-        commit(() -> call(hedging, "hedged"));
-        assertThat(items()).containsExactly("hedged");
-    }
+        @Test
+        void onlyTheWinningHedgeOfAChannelBeanCommits() {
+            commit(() -> call(hedging, "hedged"));
+            assertThat(items()).containsExactly("hedged");
+        }
 
-    @Test
-    void aCalledServiceMayHedge() {
-        commit(() -> call(channel, "nested"));
-        assertThat(items()).containsExactly("hedged");
-    }
+        @Test
+        void aCalledServiceMayHedge() {
+            commit(() -> call(channel, "nested"));
+            assertThat(items()).containsExactly("hedged");
+        }
 
-    @Test
-    void aStrayThreadMayNotWrite() {
-        assertAborts("stray-thread", () -> CompletableFuture.runAsync(
-                        () -> assertFails(() -> call(channel, "plain")), task -> new Thread(task).start())
-                .join());
-    }
+        @Test
+        void aStrayThreadMayNotWrite() {
+            assertAborts("stray-thread", () -> CompletableFuture.runAsync(
+                            () -> assertFails(() -> call(channel, "plain")), task -> new Thread(task).start())
+                    .join());
+        }
 
-    @Test
-    void anUnlistedHostIsReadOnly() {
-        Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
-        commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
-        assertAborts("unlisted-host", () -> assertFails(() -> call(unlisted, "plain")));
-    }
+        @Test
+        void anUnlistedHostIsReadOnly() {
+            Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
+            commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
+            assertAborts("unlisted-host", () -> assertFails(() -> call(unlisted, "plain")));
+        }
 
-    @Test
-    void aListedServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
-        Server server = ServerBuilder.forPort(0)
-                .executor(task -> new Thread(GlobalTransactionContext.outside(task)).start())
-                .addService(stock)
-                .build()
-                .start();
-        try {
-            Channel plain = channelTo(server.getPort());
-            commit(() -> {
-                assertFails(() -> call(plain, "error"));
-                call(plain, "count");
-                stream(plain, "count");
-                call(channel, "kept");
-            });
-            assertThat(items()).containsExactlyInAnyOrder("error", "kept");
-            assertThat(log).containsOnlyOnce("responded without Concordat-Branches");
-        } finally {
-            server.shutdownNow();
+        @Test
+        void aListedServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
+            Server server = ServerBuilder.forPort(0)
+                    .executor(task -> new Thread(GlobalTransactionContext.outside(task)).start())
+                    .addService(stock)
+                    .build()
+                    .start();
+            try {
+                Channel plain = channelTo(server.getPort());
+                commit(() -> {
+                    assertFails(() -> call(plain, "error"));
+                    call(plain, "count");
+                    stream(plain, "count");
+                    call(channel, "kept");
+                });
+                assertThat(items()).containsExactlyInAnyOrder("error", "kept");
+                assertThat(log).containsOnlyOnce("responded without Concordat-Branches");
+            } finally {
+                server.shutdownNow();
+            }
+        }
+
+        @Test
+        void anEarlierStreamToAServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
+            Messages responses = new Messages();
+            StreamObserver<String> requests = chat(withoutStarter(), responses);
+            for (String item : List.of("first", "second")) {
+                commit(() -> requests.onNext(item));
+                assertThat(responses.take()).isEqualTo("added");
+            }
+            assertThat(log).containsOnlyOnce("gRPC stream that was opened outside");
+        }
+
+        @Test
+        void aCallCommitsAndAbortsWithItsTransaction() {
+            GrpcTest.this.aCallCommitsAndAbortsWithItsTransaction("plain");
+        }
+
+        @Test
+        void aFailedCallLeavesNothing() {
+            GrpcTest.this.aFailedCallLeavesNothing("error");
+        }
+
+        @Test
+        void aChannelsRetryGetsItsOwnBranch() {
+            GrpcTest.this.aChannelsRetryGetsItsOwnBranch();
+        }
+
+        @Test
+        void aProxyThatRemovesTheTrailersAborts() throws Exception {
+            assertAbortsWithoutTrailers("count");
+        }
+
+        @Test
+        void aTransactionMayNotSendOnAnEarlierStream() {
+            GrpcTest.this.aTransactionMayNotSendOnAnEarlierStream();
         }
     }
 
-    @Test
-    void anEarlierStreamToAServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
-        Messages responses = new Messages();
-        StreamObserver<String> requests = chat(withoutStarter(), responses);
-        for (String item : List.of("first", "second")) {
-            commit(() -> requests.onNext(item));
-            assertThat(responses.take()).isEqualTo("added");
-        }
-        assertThat(log).containsOnlyOnce("gRPC stream that was opened outside");
-    }
-
-@Test
-void aCallCommitsAndAbortsWithItsTransaction() {
-GrpcTest.this.aCallCommitsAndAbortsWithItsTransaction("plain");
-}
-
-@Test
-void aFailedCallLeavesNothing() {
-GrpcTest.this.aFailedCallLeavesNothing("error");
-}
-
-@Test
-void aChannelsRetryGetsItsOwnBranch() {
-GrpcTest.this.aChannelsRetryGetsItsOwnBranch();
-}
-
-@Test
-void aProxyThatRemovesTheTrailersAborts() throws Exception {
-assertAbortsWithoutTrailers("count");
-}
-
-@Test
-void aTransactionMayNotSendOnAnEarlierStream() {
-GrpcTest.this.aTransactionMayNotSendOnAnEarlierStream();
-}
-}
-
-private ConfigurableApplicationContext startInstance(int port, String... properties) {
-return new SpringApplicationBuilder(Application.class)
+    private ConfigurableApplicationContext startInstance(int port, String... properties) {
+        return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
-                .properties(settings(port)).properties(properties)
+                .properties(settings(port))
+                .properties(properties)
                 .initializers(context ->
                         context.getBeanFactory().registerSingleton("coordinator", concordat.connectionDetails()))
                 .run();
-}
+    }
 
     private Channel alternatingWith(Channel second) {
         AtomicInteger turn = new AtomicInteger();

@@ -47,8 +47,7 @@ class ForwardedCallsIT {
     private static final String FORM = "application/x-www-form-urlencoded";
 
     private final TestCa authority = TestCa.named("private");
-    private final HttpClient http =
-            new Http(LIMIT, authority.issue("customer").sslContext(authority)).client();
+    private final HttpClient http = new Http(LIMIT, authority.issue("customer").sslContext(authority)).client();
     private final Signatures signatures = new Signatures(List.of(ScriptServices.SECRET), false, InstantSource.system());
     private final ScriptServices services =
             new ScriptServices(null, SharedServers.shared().coordinator());

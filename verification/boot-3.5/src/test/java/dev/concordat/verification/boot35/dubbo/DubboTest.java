@@ -92,7 +92,14 @@ class DubboTest {
         String drain = "concordat.participant.drain=1m";
         stock = own(new Node("stock", items, coordinator, Node.Application.class, drain, SECRET));
         // This instance has not adopted the setting, and follows the rules of its caller.
-otherStock = own(new Node("stock", items, coordinator, Node.Application.class, drain, SECRET, "concordat.single-transaction=false"));
+        otherStock = own(new Node(
+                "stock",
+                items,
+                coordinator,
+                Node.Application.class,
+                drain,
+                SECRET,
+                "concordat.single-transaction=false"));
         facade = own(new Facade(stock.url("dubbo")));
         shop = own(new Node(
                 "shop",
@@ -428,11 +435,12 @@ otherStock = own(new Node("stock", items, coordinator, Node.Application.class, d
     void withoutTheSettingACallIsLoggedOnce(CapturedOutput output) {
         Stock remote = otherStock.refer(shop.url("dubbo"));
 
-        assertThatThrownBy(() -> otherStock.bean(GlobalTransactionTemplate.class).execute(transaction -> {
-                    remote.add("first");
-                    remote.add("second");
-                    throw new PlannedException();
-                }))
+        assertThatThrownBy(
+                        () -> otherStock.bean(GlobalTransactionTemplate.class).execute(transaction -> {
+                            remote.add("first");
+                            remote.add("second");
+                            throw new PlannedException();
+                        }))
                 .isInstanceOf(PlannedException.class);
 
         assertThat(items(shop)).containsExactly("first", "second");

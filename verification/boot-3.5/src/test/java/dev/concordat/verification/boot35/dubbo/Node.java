@@ -55,7 +55,7 @@ final class Node implements AutoCloseable {
                         "spring.datasource.username=" + database.user(),
                         "spring.datasource.password=" + database.password(),
                         "concordat.defaults=2027",
-"concordat.coordinator.urls=" + coordinator,
+                        "concordat.coordinator.urls=" + coordinator,
                         "concordat.await-completion=1m",
                         "concordat.participant.snapshots=true",
                         "concordat.participant.writes-outside=allow",
