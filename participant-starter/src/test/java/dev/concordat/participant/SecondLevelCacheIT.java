@@ -14,6 +14,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -94,7 +95,7 @@ class SecondLevelCacheIT {
         app.bean(GlobalTransactionTemplate.class)
                 .execute(GlobalTransactionOptions.DEFAULTS.withPrepare(prepare), transaction -> {
                     work.run();
-                    return transaction.id();
+                    return Objects.requireNonNull(transaction).id();
                 });
     }
 

@@ -240,6 +240,7 @@ class SuspensionIT {
     /** Each local transaction prepares when it ends, and its caller decides whether REQUIRES_NEW is independent. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
     class WithoutDefaults {
 
         @BeforeAll

@@ -380,6 +380,7 @@ class CallsIT {
 
         /** Any retry counts, and a checked exception does not abort. */
         @Nested
+        @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
         class WithoutDefaults {
 
             @BeforeEach
@@ -583,6 +584,7 @@ class CallsIT {
 
         /** Each hop is a branch, whose vote is in its response. */
         @Nested
+        @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
         class WithoutDefaults {
 
             @BeforeEach
@@ -729,6 +731,7 @@ class CallsIT {
 
         /** Each call is a branch, whose vote is in its response. */
         @Nested
+        @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
         class WithoutDefaults {
 
             @BeforeEach

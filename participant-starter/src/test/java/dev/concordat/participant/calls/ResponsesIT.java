@@ -178,6 +178,7 @@ class ResponsesIT {
     /** Early prepare fences a repeated request, and without strict mode only the response can refuse untracked work. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
     class WithoutDefaults {
 
         @BeforeAll

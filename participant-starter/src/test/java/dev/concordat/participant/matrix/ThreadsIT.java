@@ -508,6 +508,7 @@ class ThreadsIT {
     /** Tests early prepare, and what works differently or only logs a warning without strict mode. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
     class WithoutDefaults {
 
         @BeforeAll

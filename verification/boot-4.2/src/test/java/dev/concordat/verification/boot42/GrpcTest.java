@@ -544,6 +544,7 @@ class GrpcTest {
     /** The caller is a second instance, with early prepare and without strict mode. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
     class WithoutDefaults {
 
         private ConfigurableApplicationContext caller;
