@@ -152,6 +152,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- Dubbo 3.3.7 does not start without bytecode verification, by which it detects its missing optional libraries. -->
+          <argLine>${test.jvm} ${it.jvm} -XX:+BytecodeVerificationRemote</argLine>
           <systemPropertyVariables>
             <services.count>${services.count}</services.count>
             <services.limit>${services.limit}</services.limit>
