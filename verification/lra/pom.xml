@@ -10,7 +10,7 @@
 
   <properties>
     <quarkus.version>3.33.2</quarkus.version>
-    <camel.version>4.14.0</camel.version>
+    <camel.version>4.14.1</camel.version>
     <tck.version>2.0.2</tck.version>
     <coordinator.jar>${project.basedir}/../../coordinator/target/concordat-coordinator.jar</coordinator.jar>
     <maven.compiler.release>17</maven.compiler.release>
@@ -119,13 +119,13 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.5.6</version>
         <dependencies>
           <!-- The TCK uses JUnit 4, while Quarkus puts the JUnit Platform on the class path. -->
           <dependency>
             <groupId>org.apache.maven.surefire</groupId>
             <artifactId>surefire-junit4</artifactId>
-            <version>3.5.4</version>
+            <version>3.5.6</version>
           </dependency>
         </dependencies>
         <configuration>
