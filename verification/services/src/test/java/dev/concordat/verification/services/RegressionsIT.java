@@ -109,6 +109,26 @@ class RegressionsIT {
         }
     }
 
+    /** MyBatis queries with {@code execute}, and c3p0 fails if the starter has obtained the same result too. */
+    @ParameterizedTest
+    @EnumSource(Server.class)
+    void myBatisReadsThroughC3p0WithoutALocalTransaction(Server server) {
+        Service service = new Service(
+                server, Pool.C3P0, JdbcProxy.NONE, Access.MYBATIS, Client.REST_CLIENT, Set.of(Setting.RECOMMENDED));
+        Plan plan = new Plan(
+                Set.of(),
+                Threading.CALLER,
+                ValueKind.RECORD,
+                Ending.RETURN,
+                Style.TEMPLATE,
+                Repeat.NONE,
+                Set.of(Option.BARE_READS),
+                List.of(new Step(Action.READ, Route.LOCAL, 0, false), new Step(Action.INSERT, Route.CALL, 1, false)));
+        try (Runner runner = new Runner()) {
+            assertThat(runner.run(new Example(service, plan))).isEmpty();
+        }
+    }
+
     @Test
     void myBatisCacheKeepsNoRowThatAStatementWithoutALocalTransactionHasReplaced() throws IOException, SQLException {
         Service service = new Service(

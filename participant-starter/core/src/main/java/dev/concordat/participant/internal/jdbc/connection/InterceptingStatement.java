@@ -33,6 +33,9 @@ final class InterceptingStatement implements InvocationHandler {
 
     private Connection createdOn;
 
+    /** The current result, if this class has obtained it. JDBC allows one {@code getResultSet} per result, and c3p0 relies on that. */
+    private @Nullable ResultSet inspected;
+
     private InterceptingStatement(
             EnlistingConnection connection,
             Statement delegate,
@@ -83,7 +86,12 @@ final class InterceptingStatement implements InvocationHandler {
                 }
                 yield forward(method, arguments);
             }
+            case "getMoreResults" -> {
+                inspected = null;
+                yield forward(method, arguments);
+            }
             case "close" -> {
+                inspected = null;
                 interceptor.onClose(delegate);
                 yield forward(method, arguments);
             }
@@ -92,7 +100,8 @@ final class InterceptingStatement implements InvocationHandler {
             case "isWrapperFor" -> implementsRequestedType(proxy, arguments) ? true : forward(method, arguments);
             case "equals" -> arguments != null && proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);
-            case "getResultSet", "getGeneratedKeys" -> wrapIfUpdatable(forward(method, arguments));
+            case "getResultSet" -> wrapIfUpdatable(inspected != null ? inspected : forward(method, arguments));
+            case "getGeneratedKeys" -> wrapIfUpdatable(forward(method, arguments));
             default -> forward(method, arguments);
         };
     }
@@ -109,6 +118,7 @@ final class InterceptingStatement implements InvocationHandler {
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments, boolean writes)
             throws Throwable {
         String text = firstArgument(arguments) instanceof String given ? given : sql;
+        inspected = null;
         if (isMovable()) {
             // An execution closes the earlier results, so they need their connection no longer.
             interceptor.onClose(delegate);
@@ -171,7 +181,8 @@ final class InterceptingStatement implements InvocationHandler {
 
     /** Whether a column refers to a cursor, which lasts only as long as its transaction. */
     private boolean returnsCursor(@Nullable Object result) throws SQLException {
-        if ((Boolean.TRUE.equals(result) ? delegate.getResultSet() : result) instanceof ResultSet rows) {
+        inspected = Boolean.TRUE.equals(result) ? delegate.getResultSet() : null;
+        if ((inspected != null ? inspected : result) instanceof ResultSet rows) {
             ResultSetMetaData columns = rows.getMetaData();
             for (int column = 1; column <= columns.getColumnCount(); column++) {
                 if (columns.getColumnType(column) == Types.REF_CURSOR) {
@@ -195,6 +206,7 @@ final class InterceptingStatement implements InvocationHandler {
         Statement previous = delegate;
         delegate = recipe.factory().create(current);
         createdOn = current;
+        inspected = null;
         interceptor.onClose(previous);
         JdbcUtils.closeStatement(previous);
         recipe.applyTo(delegate);

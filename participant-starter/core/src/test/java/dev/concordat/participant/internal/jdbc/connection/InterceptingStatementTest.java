@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Answers;
 import org.mockito.InOrder;
 
 /** Tests how statements notify their connection. */
@@ -165,6 +166,30 @@ class InterceptingStatementTest {
         when(real.getResultSetConcurrency()).thenReturn(ResultSet.CONCUR_READ_ONLY);
 
         assertThat(statement.executeQuery()).isSameAs(rows);
+    }
+
+    @Test
+    void inspectedResultIsObtainedOnceAndEndsWithTheNextResultOrExecution() throws SQLException {
+        StatementRecipe recipe = mock();
+        ResultSet first = mock(Answers.RETURNS_MOCKS);
+        ResultSet second = mock();
+        ResultSet unread = mock(Answers.RETURNS_MOCKS);
+        when(recipe.isComplete()).thenReturn(true);
+        when(interceptor.isGuarded()).thenReturn(true);
+        when(real.execute()).thenReturn(true);
+        when(real.getResultSet()).thenReturn(first, second, unread).thenReturn(null);
+        statement = InterceptingStatement.wrap(PreparedStatement.class, connection, real, SQL, recipe);
+
+        statement.execute();
+        assertThat(statement.getResultSet()).isSameAs(first);
+
+        statement.getMoreResults();
+        assertThat(statement.getResultSet()).isSameAs(second);
+
+        statement.execute();
+        when(interceptor.isGuarded()).thenReturn(false);
+        statement.executeUpdate();
+        assertThat(statement.getResultSet()).isNull();
     }
 
     @Test
