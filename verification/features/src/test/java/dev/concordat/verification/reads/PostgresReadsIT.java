@@ -23,6 +23,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,7 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.core.simple.SimpleJdbcCall;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 
 /** Tests consistent reads on PostgreSQL, with the coordinator of the test kit. */
@@ -105,6 +108,71 @@ class PostgresReadsIT extends ConsistentReadCases {
         });
 
         assertThat(seen).containsOnly(100L);
+    }
+
+    @Test
+    void simpleJdbcCallAtTheStartOfALocalTransactionReadsTheSnapshot() throws Exception {
+        execute(databaseA, "create function total() returns bigint language sql as 'select balance from wallet'");
+        SimpleJdbcCall total = new SimpleJdbcCall(a.bean(DataSource.class)).withFunctionName("total");
+
+        long seen = read(a, BOTH, () -> {
+            execute(databaseA, "update wallet set balance = 7");
+            return a.bean(TransactionTemplate.class)
+                    .execute(status -> Objects.requireNonNull(total.executeFunction(Long.class)));
+        });
+
+        assertThat(seen).isEqualTo(100);
+    }
+
+    @Test
+    void propertiesThatTheDriverQueriesDoNotPreventTheImport() throws Exception {
+        long seen = read(a, BOTH, () -> {
+            execute(databaseA, "update wallet set balance = 7");
+            try (Connection connection = a.bean(DataSource.class).getConnection()) {
+                connection.setAutoCommit(false);
+                assertThat(connection.getCatalog()).isEqualTo(databaseA.name());
+                assertThat(connection.getSchema()).isEqualTo("public");
+                assertThat(connection.getMetaData().getMaxColumnsInIndex()).isPositive();
+                connection.setReadOnly(true);
+                return balance(connection);
+            }
+        });
+
+        assertThat(seen).isEqualTo(100);
+    }
+
+    @Test
+    void localTransactionThatSetsItsSchemaFirstReadsTheSnapshot() throws Exception {
+        execute(databaseA, "create schema tenant; create table tenant.wallet as select 50 as balance");
+
+        long seen = read(a, BOTH, () -> {
+            execute(databaseA, "update tenant.wallet set balance = 7");
+            try (Connection connection = a.bean(DataSource.class).getConnection()) {
+                connection.setAutoCommit(false);
+                connection.setSchema("tenant");
+                assertThat(connection.getSchema()).isEqualTo("tenant");
+                return balance(connection);
+            }
+        });
+
+        assertThat(seen).isEqualTo(50);
+    }
+
+    @Test
+    void failedImportRejectsTheQueryButNotTheSchemaChangeBeforeIt() {
+        AtomicBoolean schemaSet = new AtomicBoolean();
+
+        assertThatThrownBy(() -> read(secondB, BOTH.withSnapshot("wallet-a"), () -> {
+                    try (Connection connection = secondB.bean(DataSource.class).getConnection()) {
+                        connection.setAutoCommit(false);
+                        connection.setSchema("public");
+                        schemaSet.set(true);
+                        return balance(connection);
+                    }
+                }))
+                .hasMessageContaining("'wallet-b' is not in the snapshot");
+
+        assertThat(schemaSet).isTrue();
     }
 
     private static long balance(Connection connection) throws SQLException {

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.jdbc.connection.TargetConnection.Replacements;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -162,6 +163,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
             return;
         }
         target.beforeSchemaChange();
+        transaction.snapshot().beforeSchemaChange();
         super.setSchema(schema);
         target.route().recordSchema(schema);
     }
@@ -237,27 +239,27 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public @Nullable String getCatalog() throws SQLException {
-        return target.inspect(Connection::getCatalog);
+        return inspect(Connection::getCatalog);
     }
 
     @Override
     public @Nullable String getSchema() throws SQLException {
-        return target.inspect(Connection::getSchema);
+        return inspect(Connection::getSchema);
     }
 
     @Override
     public Blob createBlob() throws SQLException {
-        return target.inspect(Connection::createBlob);
+        return inspect(Connection::createBlob);
     }
 
     @Override
     public Clob createClob() throws SQLException {
-        return target.inspect(Connection::createClob);
+        return inspect(Connection::createClob);
     }
 
     @Override
     public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
-        return target.inspect(on -> on.createArrayOf(typeName, elements));
+        return inspect(on -> on.createArrayOf(typeName, elements));
     }
 
     @Override
@@ -268,15 +270,19 @@ public final class EnlistingConnection extends InterceptingConnection implements
                     if (method.getName().equals("getConnection")) {
                         return this;
                     }
-                    if (method.getReturnType() == ResultSet.class) {
-                        router.beforeImplicitBegin();
-                    } else if (metadata == null) {
-                        return target.<@Nullable Object, Throwable>inspect(
-                                on -> InterceptingStatement.call(on.getMetaData(), method, arguments));
+                    if (method.getReturnType() != ResultSet.class) {
+                        return this.<@Nullable Object, Throwable>inspect(on -> InterceptingStatement.call(
+                                metadata == null ? on.getMetaData() : metadata, method, arguments));
                     }
+                    router.beforeImplicitBegin();
                     return InterceptingStatement.call(
                             metadata == null ? super.getMetaData() : metadata, method, arguments);
                 });
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T inspect(Inspection<T, E> inspection)
+            throws E, SQLException {
+        return transaction.snapshot().<T, E>inspect(unused -> target.inspect(inspection));
     }
 
     @Override

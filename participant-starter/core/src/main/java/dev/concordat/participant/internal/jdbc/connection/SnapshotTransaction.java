@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
@@ -122,11 +124,50 @@ final class SnapshotTransaction {
         if (currentRead() == null) {
             return false;
         }
-        if (!guard.connection().getAutoCommit()
-                && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable) {
+        if (importsPerLocalTransaction()) {
             beforeOperation();
         }
         return true;
+    }
+
+    /**
+     * Reads a property of the connection, such as its schema. The driver may query it, and a transaction cannot import a snapshot
+     * after a query. An import beforehand would always begin the transaction, whose settings could then no longer change.
+     */
+    <T extends @Nullable Object, E extends Throwable> T inspect(Inspection<T, E> inspection) throws E, SQLException {
+        boolean pending = isImportPending();
+        T result = inspection.apply(guard.connection());
+        if (pending && guard.driver().state() != DriverView.State.IDLE) {
+            guard.connection().rollback();
+        }
+        return result;
+    }
+
+    /** Imports the snapshot first, because HikariCP queries the schema that it has set. */
+    void beforeSchemaChange() throws SQLException {
+        if (isImportPending()) {
+            try {
+                beforeOperation();
+            } catch (BranchRefusedException recorded) {
+                // The read has failed. Code that selects a tenant rarely closes its connection if setSchema throws.
+                guard.connection().rollback();
+            }
+        }
+    }
+
+    /** Whether nothing has been sent in a local transaction that must import the snapshot. */
+    private boolean isImportPending() throws SQLException {
+        return importedFor == null
+                && BranchScope.current().flatMap(BranchScope::snapshot).isPresent()
+                && !guard.connection().isClosed()
+                && importsPerLocalTransaction()
+                && guard.driver().state() == DriverView.State.IDLE
+                && isReading();
+    }
+
+    private boolean importsPerLocalTransaction() throws SQLException {
+        return !guard.connection().getAutoCommit()
+                && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable;
     }
 
     private void importSnapshot(BranchScope scope, SnapshotSql.Importable sql) {
