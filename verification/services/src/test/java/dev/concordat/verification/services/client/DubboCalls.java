@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.rpc.model.ModuleModel;
 
-/** Sends the path of a URL as the argument. Dubbo's {@code tri} server does not start with Spring MVC 7. */
+/** Sends the path of a URL as the argument. With Spring MVC 7, a plain {@code ServiceConfig} cannot start a {@code tri} server. */
 public final class DubboCalls implements Calls {
 
     /** 127.0.0.1 as one number. Dubbo replaces {@code localhost} and hosts that start with 127 by other interfaces. */
