@@ -166,6 +166,7 @@ class PostgresReadsIT extends ConsistentReadCases {
                     try (Connection connection = secondB.bean(DataSource.class).getConnection()) {
                         connection.setAutoCommit(false);
                         connection.setSchema("public");
+                        connection.commit();
                         schemaSet.set(true);
                         return balance(connection);
                     }

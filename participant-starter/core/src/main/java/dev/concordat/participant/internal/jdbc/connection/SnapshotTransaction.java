@@ -32,6 +32,8 @@ final class SnapshotTransaction {
     private boolean hasRead;
     /** Whether it has since lost the locks that show which tables it has read. */
     private boolean locksReleased;
+    /** Whether the open transaction has set its schema although the import failed. */
+    private boolean schemaSetWithoutImport;
 
     SnapshotTransaction(BranchEnlistment enlistment, SessionGuard guard, IndependentTransactionDetector detector) {
         this.enlistment = enlistment;
@@ -151,8 +153,14 @@ final class SnapshotTransaction {
             } catch (BranchRefusedException recorded) {
                 // The read has failed. Code that selects a tenant rarely closes its connection if setSchema throws.
                 guard.connection().rollback();
+                schemaSetWithoutImport = true;
             }
         }
+    }
+
+    /** Like {@link #beforeImplicitBegin}, but lets a failed read commit a transaction that has only set its schema. */
+    boolean beforeCommit() throws SQLException {
+        return (schemaSetWithoutImport && !unwrapped) ? isReading() : beforeImplicitBegin();
     }
 
     /** Whether nothing has been sent in a local transaction that must import the snapshot. */
@@ -281,5 +289,6 @@ final class SnapshotTransaction {
         implicit = false;
         hasRead = false;
         locksReleased = false;
+        schemaSetWithoutImport = false;
     }
 }

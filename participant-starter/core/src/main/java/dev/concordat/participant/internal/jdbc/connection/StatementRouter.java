@@ -100,7 +100,7 @@ final class StatementRouter {
                 && guard.cachedDriver() != null
                 && !target.current().getAutoCommit()
                 && guard.driver().state() != DriverView.State.IDLE
-                && !transaction.snapshot().beforeImplicitBegin()) {
+                && !transaction.snapshot().beforeCommit()) {
             route(Operation.DIRECT, null);
         }
     }
