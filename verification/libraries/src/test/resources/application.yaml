@@ -1,5 +1,5 @@
 concordat:
-  defaults: 2027
+  defaults: 2027-2
   # Each test begins its own local transactions inside the global one.
   participant.missing-transactional: allow
   participant.writes-outside: allow

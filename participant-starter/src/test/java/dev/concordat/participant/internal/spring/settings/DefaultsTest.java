@@ -144,7 +144,8 @@ class DefaultsTest {
                         .getFailure()
                         .rootCause()
                         .isInstanceOf(InvalidSettingException.class)
-                        .hasMessage("concordat.defaults is '" + value + "', but this starter knows only 2027."));
+                        .hasMessage(
+                                "concordat.defaults is '" + value + "', but this starter knows only 2027, 2027-2."));
     }
 
     /** Spring would bind such a bean without the defaults. */

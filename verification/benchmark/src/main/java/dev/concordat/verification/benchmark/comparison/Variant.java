@@ -39,7 +39,7 @@ enum Variant {
     List<String> properties() {
         return this == SINGLE
                 ? List.of(
-                        "concordat.defaults=2027",
+                        "concordat.defaults=2027-2",
                         "concordat.single-transaction=true",
                         "concordat.strict=true",
                         "concordat.propagation.secrets=" + UUID.randomUUID())

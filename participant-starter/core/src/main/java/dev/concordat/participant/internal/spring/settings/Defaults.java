@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.settings;
 
 import dev.concordat.protocol.internal.UserInput;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -14,7 +15,7 @@ import org.springframework.core.env.Environment;
  * Supplies the values of the properties that {@code concordat.defaults} selects. They are applied when a property is read, so
  * the order of the property sources does not matter (ADR 99). Read them with {@link #get}, never from a bound bean.
  *
- * @param defaults Selects a set of recommended settings, whose meaning never changes. The only one is 2027. A property that
+ * @param defaults Selects a set of recommended settings, whose meaning never changes. The latest is 2027-2. A property that
  *     you set yourself takes precedence.
  */
 @ConfigurationProperties("concordat")
@@ -22,15 +23,22 @@ public record Defaults(@Nullable String defaults) {
 
     private static final String NAME = "concordat.defaults";
 
+    private static final Map<String, String> OF_2027 = Map.of(
+            "concordat.single-transaction", "true",
+            "concordat.strict", "true",
+            "concordat.participant.missing-transactional", "reject",
+            "concordat.participant.padded-xa-names", "true",
+            "concordat.propagation.accept-tickets", "true");
+
+    private static final Map<String, String> ADDED_IN_2027_2 = Map.of(
+            "concordat.propagation.abort-on-undone-call", "true",
+            "concordat.participant.undeclared-session-settings", "reject",
+            "concordat.participant.mysql-deadlock-detection", "true",
+            "concordat.outbox.rocketmq", "true");
+
     /** A released set never changes. A new recommendation needs a new set. */
-    static final Map<String, Map<String, String>> SETS = Map.of(
-            "2027",
-            Map.of(
-                    "concordat.single-transaction", "true",
-                    "concordat.strict", "true",
-                    "concordat.participant.missing-transactional", "reject",
-                    "concordat.participant.padded-xa-names", "true",
-                    "concordat.propagation.accept-tickets", "true"));
+    static final Map<String, Map<String, String>> SETS =
+            Map.of("2027", OF_2027, "2027-2", union(OF_2027, ADDED_IN_2027_2));
 
     /** Returns the name of the selected set, if any. Throws {@link InvalidSettingException} if it is unknown. */
     public static Optional<String> selected(Environment environment) {
@@ -56,6 +64,12 @@ public record Defaults(@Nullable String defaults) {
     /** Whether the flag is true, explicitly or through the selected set. */
     public static boolean isSet(Environment environment, String flag) {
         return get(environment, flag, Boolean.class).orElse(false);
+    }
+
+    private static Map<String, String> union(Map<String, String> earlier, Map<String, String> added) {
+        Map<String, String> all = new HashMap<>(earlier);
+        all.putAll(added);
+        return Map.copyOf(all);
     }
 
     private static <T> Optional<T> bind(Binder binder, String property, Class<T> type) {

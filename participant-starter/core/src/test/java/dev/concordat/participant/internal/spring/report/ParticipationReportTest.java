@@ -65,14 +65,14 @@ class ParticipationReportTest {
     void logsTheEffectiveSettings(CapturedOutput output) {
         environment.setProperty("concordat.propagation.secrets", "a-secret");
         report();
-        environment.withProperty("concordat.defaults", "2027").setProperty("concordat.strict", "false");
+        environment.withProperty("concordat.defaults", "2027-2").setProperty("concordat.strict", "false");
         report();
 
         assertThat(output)
                 .contains(
                         "defaults=none, singleTransaction=false, strict=false, missingTransactional=warn,"
                                 + " paddedXaNames=false, acceptTickets=false",
-                        "defaults=2027, singleTransaction=true, strict=false, missingTransactional=reject,"
+                        "defaults=2027-2, singleTransaction=true, strict=false, missingTransactional=reject,"
                                 + " paddedXaNames=true, acceptTickets=true")
                 .doesNotContain("a-secret");
     }
