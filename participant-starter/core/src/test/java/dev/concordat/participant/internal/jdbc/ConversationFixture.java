@@ -12,7 +12,6 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
-import dev.concordat.participant.internal.jdbc.conversation.HeldSession;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
@@ -38,7 +37,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /** A test fixture for held transactions, with connections that record their calls instead of using a server. */
@@ -179,16 +177,6 @@ public final class ConversationFixture implements ApplicationConnection {
     @Override
     public SessionProfile profile(TransactionId transaction) {
         return new SessionProfile(String.valueOf(session.schema()), "app", Connection.TRANSACTION_READ_COMMITTED);
-    }
-
-    @Override
-    public boolean mayDeferProfile(TransactionId transaction) {
-        return false;
-    }
-
-    @Override
-    public @Nullable HeldSession standIn(TransactionId transaction) {
-        return null;
     }
 
     @Override

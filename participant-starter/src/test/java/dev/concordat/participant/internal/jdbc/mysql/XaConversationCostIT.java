@@ -67,7 +67,7 @@ class XaConversationCostIT extends ConversationCostContract {
      */
     @Override
     protected Cost expected() {
-        return MySqlServer.shared().isMariaDb() ? new Cost(3, 2, 2, 2) : new Cost(4, 2, 5, 1);
+        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 2) : new Cost(5, 2, 5, 1);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
@@ -78,12 +78,12 @@ class XaConversationCostIT extends ConversationCostContract {
 
     @Test
     void branchSendsAFixedNumberOfStatements() {
-        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 18 : 10);
+        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 19 : 11);
     }
 
     @Test
     void strictModeAddsTwoStatementsOnMySql() {
         assertThat(countInBranch(STATEMENT, new ScopePolicy(true, true)))
-                .isEqualTo(MySqlServer.shared().isMariaDb() ? 18 : 12);
+                .isEqualTo(MySqlServer.shared().isMariaDb() ? 19 : 13);
     }
 }

@@ -297,7 +297,7 @@ public final class BranchEnlistment {
         try {
             HeldWork work = held.begin(
                     scope, location.tag(), target, () -> newTransaction(scope, location, target.driver(), false, slot));
-            target.route().recordJoin(scope.transaction(), location, work.session(), target.rules());
+            target.route().recordJoin(scope.transaction(), location, target.rules());
             return work;
         } catch (SQLException | RuntimeException e) {
             try {

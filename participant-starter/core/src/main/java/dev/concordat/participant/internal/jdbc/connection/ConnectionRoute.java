@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.conversation.HeldSession;
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
@@ -30,8 +29,6 @@ final class ConnectionRoute {
 
     private @Nullable SessionProfile profile;
     private @Nullable TransactionId profiledIn;
-    /** The held session that the connection has joined without reading a profile. */
-    private @Nullable HeldSession standIn;
 
     ConnectionRoute(BranchEnlistment enlistment) {
         this.enlistment = enlistment;
@@ -72,30 +69,6 @@ final class ConnectionRoute {
     private void change(SessionState changed) {
         session = changed;
         profile = null;
-        standIn = null;
-    }
-
-    @Nullable
-    HeldSession standIn() {
-        return standIn;
-    }
-
-    @Nullable
-    HeldSession standInOfPool(TransactionId transaction) {
-        DirectPool direct = unchangedPool();
-        return direct == null || profileIn(transaction) != null
-                ? null
-                : direct.findJoin(transaction).map(DirectPool.Join::standIn).orElse(null);
-    }
-
-    /** Only the unchanged connections of a direct pool are alike, so that one held session can stand in for them. */
-    boolean mayDeferProfile(TransactionId transaction) {
-        DirectPool direct = unchangedPool();
-        return direct != null && direct.hasRecentIsolation() && profileIn(transaction) == null;
-    }
-
-    private @Nullable SessionProfile profileIn(TransactionId transaction) {
-        return transaction.equals(profiledIn) ? profile : null;
     }
 
     Location.@Nullable Found location() {
@@ -107,12 +80,10 @@ final class ConnectionRoute {
     }
 
     /** Records that the connection has joined a held transaction, as the next one of its pool would. */
-    void recordJoin(TransactionId transaction, Location.Found found, HeldSession joined, SqlRules rules) {
+    void recordJoin(TransactionId transaction, Location.Found found, SqlRules rules) {
         location = found;
-        SessionProfile known = profileIn(transaction);
-        standIn = known == null ? joined : null;
-        if (pool != null && !session.isSet()) {
-            pool.record(new DirectPool.Join(transaction, found, known, standIn, rules));
+        if (pool != null && profile != null && !session.isSet()) {
+            pool.record(new DirectPool.Join(transaction, found, profile, rules));
         }
     }
 
@@ -120,7 +91,6 @@ final class ConnectionRoute {
     void follow(DirectPool.Join join) {
         location = join.location();
         profile = join.profile();
-        standIn = join.standIn();
         profiledIn = join.transaction();
     }
 
@@ -133,15 +103,18 @@ final class ConnectionRoute {
     /** Inspects the connection of the held transaction that a statement would join, or else {@code own}. */
     <T extends @Nullable Object, E extends Throwable> T inspect(Connection own, Inspection<T, E> inspection) throws E {
         BranchScope scope = BranchScope.current().orElse(null);
-        return location != null && scope != null
-                ? location.held().inspect(scope.transaction(), standIn, profileIn(scope.transaction()), own, inspection)
+        return location != null
+                        && profile != null
+                        && scope != null
+                        && scope.transaction().equals(profiledIn)
+                ? location.held().inspect(scope.transaction(), profile, own, inspection)
                 : inspection.apply(own);
     }
 
     /** Returns the session's profile, which {@code query} reads at most once per transaction and state. */
     SessionProfile profile(TransactionId transaction, BorrowedConnection.Work<SessionProfile> query)
             throws SQLException {
-        SessionProfile known = profileIn(transaction);
+        SessionProfile known = transaction.equals(profiledIn) ? profile : null;
         if (known == null) {
             known = poolProfiles == null || session.modified()
                     ? query.run()

@@ -1,13 +1,11 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.conversation.HeldSession;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,23 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectPool {
 
-    private static final long ISOLATION_RETENTION_NANOS = Duration.ofMinutes(1).toNanos();
-
     private final Map<TransactionId, Join> joins = new ConcurrentHashMap<>();
     private volatile int sizeLimit;
     private volatile @Nullable Modes modes;
     private volatile int isolation = Connection.TRANSACTION_READ_COMMITTED;
-    private volatile long isolationExpiresAt = System.nanoTime();
 
     private record Modes(boolean autoCommit, boolean readOnly) {}
 
-    /** Where an unchanged connection of the pool has joined a transaction. It has either a profile or a stand-in. */
-    record Join(
-            TransactionId transaction,
-            Location.Found location,
-            @Nullable SessionProfile profile,
-            @Nullable HeldSession standIn,
-            SqlRules rules) {
+    /** Where an unchanged connection of the pool has joined a transaction. */
+    record Join(TransactionId transaction, Location.Found location, SessionProfile profile, SqlRules rules) {
 
         boolean isHeld() {
             return location.held().holds(transaction);
@@ -68,21 +58,10 @@ final class DirectPool {
 
     void recordIsolation(int level) {
         isolation = level;
-        isolationExpiresAt = System.nanoTime() + ISOLATION_RETENTION_NANOS;
-    }
-
-    /** Whether a recent profile has shown the default level, which connections report before they are borrowed. */
-    boolean hasRecentIsolation() {
-        return isolationExpiresAt - System.nanoTime() > 0;
     }
 
     /** Removes the transactions that have ended whenever the entries have doubled, which takes constant time on average. */
     void record(Join join) {
-        Join earlier = joins.get(join.transaction());
-        if (earlier != null && earlier.standIn() != null && join.standIn() == null && earlier.isHeld()) {
-            // A connection that was borrowed earlier may be in another schema, and must not redirect the later ones.
-            return;
-        }
         if (!isReadOnly() && joins.put(join.transaction(), join) == null && joins.size() > sizeLimit) {
             joins.values().removeIf(other -> !other.isHeld());
             sizeLimit = 2 * joins.size();

@@ -138,9 +138,6 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
         transaction.snapshot().endImplicit();
-        if (transaction.branch() instanceof HeldWork work) {
-            work.beforeIsolationChange();
-        }
         target.setTransactionIsolation(level);
     }
 

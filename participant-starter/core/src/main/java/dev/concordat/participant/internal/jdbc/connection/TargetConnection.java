@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
-import dev.concordat.participant.internal.jdbc.conversation.HeldSession;
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
@@ -195,19 +194,6 @@ final class TargetConnection implements ApplicationConnection {
             marked = driver.state() == DriverView.State.IDLE ? driver : null;
             return driver.profileBeforeHolding(current(), transaction, mark, timeLeft);
         });
-    }
-
-    @Override
-    public boolean mayDeferProfile(TransactionId transaction) throws SQLException {
-        return route.mayDeferProfile(transaction)
-                && requestedIsolation() == 0
-                && guard.driver().defersProfile();
-    }
-
-    /** A connection with open statements may be streaming a result, and could then not be queried for its profile. */
-    @Override
-    public @Nullable HeldSession standIn(TransactionId transaction) {
-        return route.standIn() == null && hasOpenStatements() ? route.standInOfPool(transaction) : route.standIn();
     }
 
     /** Ends a transaction that {@link #profileBeforeHolding} has begun in vain. The pool does not know of it. */

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The connection that the application acquired for a local transaction, which a held transaction may take over or
@@ -24,13 +23,6 @@ public interface ApplicationConnection {
 
     /** Like {@link #profile}, for work that is about to begin a held transaction. May begin that with this mark already. */
     SessionProfile profileBeforeHolding(TransactionId transaction, String mark, Duration timeLeft) throws SQLException;
-
-    /** Whether work may begin a held transaction without {@link #profileBeforeHolding}. */
-    boolean mayDeferProfile(TransactionId transaction) throws SQLException;
-
-    /** Returns the held session that is known to have this connection's profile, although that has not been read. */
-    @Nullable
-    HeldSession standIn(TransactionId transaction);
 
     /** Returns the isolation level that the application has asked for; zero if it accepts the default. */
     int requestedIsolation();

@@ -9,40 +9,32 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The session of a held transaction, which must suit all work that joins it. Most transactions never compare its profile with
- * another, so it may be {@linkplain HeldTransaction#readProfile read later}. Thread-safe.
- */
-public final class HeldSession {
+/** The session of a held transaction, which must suit all work that joins it. Thread-safe. */
+final class HeldSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldSession.class);
     private static final CallSites SITES = new CallSites(List.of());
     private static final WarnOnce WARNED = new WarnOnce();
 
     private final SessionState state;
+    private final SessionProfile profile;
+    private final int isolation;
     private final int ordinal;
     private final AtomicInteger schemaChanges = new AtomicInteger();
-    private volatile @Nullable SessionProfile profile;
-    private volatile int isolation;
 
     /** {@code ordinal} distinguishes the sessions that one global transaction holds in one database. */
-    HeldSession(SessionState state, @Nullable SessionProfile profile, int isolation, int ordinal) {
+    HeldSession(SessionState state, SessionProfile profile, int isolation, int ordinal) {
         this.state = state;
         this.profile = profile;
         this.isolation = isolation;
         this.ordinal = ordinal;
     }
 
-    /** Describes the session of the connection that begins a held transaction; {@code profile} is null if it is deferred. */
-    static HeldSession of(ApplicationConnection first, @Nullable SessionProfile profile, int ordinal)
-            throws SQLException {
-        if (profile == null) {
-            return new HeldSession(first.session(), null, 0, ordinal);
-        }
+    /** Describes the session of the connection that begins a held transaction. */
+    static HeldSession of(ApplicationConnection first, SessionProfile profile, int ordinal) throws SQLException {
         return first.requestedIsolation() == 0 && profile.isolation() != 0
                 ? new HeldSession(first.session(), profile, profile.isolation(), ordinal)
                 : new HeldSession(
@@ -56,18 +48,10 @@ public final class HeldSession {
         return state;
     }
 
-    /** Returns null until a deferred profile has been read. */
-    @Nullable
     SessionProfile profile() {
         return profile;
     }
 
-    void recordProfile(SessionProfile read) {
-        isolation = read.isolation();
-        profile = read;
-    }
-
-    /** Returns zero until a deferred profile has been read. */
     int isolation() {
         return isolation;
     }
@@ -84,15 +68,9 @@ public final class HeldSession {
     /**
      * Refuses or logs work that asks for a stronger isolation level. The default of another pool counts as a request, unless
      * the application has chosen the held level.
-     *
-     * @param joining null if this session stands in for the work's connection
      */
-    void checkIsolation(BranchScope scope, int requested, @Nullable SessionProfile joining) {
-        SessionProfile own = profile;
-        if (own == null) {
-            return;
-        }
-        int level = requested == 0 && own.isolation() != 0 && joining != null ? joining.isolation() : requested;
+    void checkIsolation(BranchScope scope, int requested, SessionProfile joining) {
+        int level = requested == 0 && profile.isolation() != 0 ? joining.isolation() : requested;
         if (level <= isolation) {
             return;
         }

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
-import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
@@ -81,44 +80,6 @@ final class HeldTransaction {
 
     HeldSession session() {
         return heldConnection.session();
-    }
-
-    /**
-     * Reads a deferred profile, unless the transaction has ended. Must precede whatever depends on the profile or may
-     * change it. Waits for a running statement, so the caller must not have the manager's lock.
-     */
-    void readProfile() throws SQLException {
-        if (session().profile() != null) {
-            return;
-        }
-        heldConnection.lock();
-        try {
-            if (session().profile() == null && !hasEnded()) {
-                session().recordProfile(transaction.driver().profile(heldConnection.connection()));
-            }
-        } catch (SQLException e) {
-            abort("its session could not be queried: " + e.getMessage());
-            throw e;
-        } finally {
-            heldConnection.unlock();
-        }
-    }
-
-    /**
-     * Whether work with this profile belongs here. One that has ended before its profile was read counts as suitable: it
-     * refuses the work, or makes it wait and begin anew.
-     */
-    boolean suits(SessionProfile joining) {
-        SessionProfile own = session().profile();
-        return own == null ? hasEnded() : own.hasSameSchemaAndRole(joining);
-    }
-
-    /** See {@link HeldSession#checkIsolation}. */
-    void checkIsolation(BranchScope scope, int requested, @Nullable SessionProfile joining) throws SQLException {
-        if (requested != 0) {
-            readProfile();
-        }
-        session().checkIsolation(scope, requested, joining);
     }
 
     /** Rejects a call that an earlier turn of a saga has lost. The turn that began this branch does not know of it. */

@@ -133,32 +133,13 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Whether it holds one that statements on this connection would join. */
     public boolean holds(TransactionId transaction, ApplicationConnection connection) throws SQLException {
-        if (!holds(transaction)) {
-            return false;
-        }
-        return find(transaction, connection.standIn(transaction), null) != null
-                || find(transaction, null, readProfiles(transaction, connection)) != null;
+        return holds(transaction) && find(transaction, connection.profile(transaction)) != null;
     }
 
-    /** Reads the profiles of the held transactions, and returns that of the connection. */
-    private SessionProfile readProfiles(TransactionId transaction, ApplicationConnection connection)
-            throws SQLException {
-        SessionProfile profile = connection.profile(transaction);
-        for (HeldTransaction held : branchesOf(transaction)) {
-            held.readProfile();
-        }
-        return profile;
-    }
-
-    /** Inspects the connection of the held transaction with this session or profile, or {@code own} if there is none. */
+    /** Inspects the connection of the held transaction with this profile, or {@code own} if there is none. */
     public <T extends @Nullable Object, E extends Throwable> T inspect(
-            TransactionId transaction,
-            @Nullable HeldSession standIn,
-            @Nullable SessionProfile profile,
-            Connection own,
-            Inspection<T, E> inspection)
-            throws E {
-        HeldTransaction held = find(transaction, standIn, profile);
+            TransactionId transaction, SessionProfile profile, Connection own, Inspection<T, E> inspection) throws E {
+        HeldTransaction held = find(transaction, profile);
         return held == null ? inspection.apply(own) : held.inspect(own, inspection);
     }
 
@@ -167,9 +148,8 @@ public final class HeldTransactions implements AutoCloseable {
         return open.getOrDefault(transaction, List.of());
     }
 
-    private @Nullable HeldTransaction find(
-            TransactionId transaction, @Nullable HeldSession standIn, @Nullable SessionProfile profile) {
-        return find(transaction, held -> held.session().equals(standIn) || (profile != null && held.suits(profile)));
+    private @Nullable HeldTransaction find(TransactionId transaction, SessionProfile profile) {
+        return find(transaction, held -> held.session().profile().hasSameSchemaAndRole(profile));
     }
 
     private @Nullable HeldTransaction find(TransactionId transaction, Predicate<HeldTransaction> condition) {
@@ -199,35 +179,25 @@ public final class HeldTransactions implements AutoCloseable {
         if (applicationConnection.session().modified() && holds(scope.transaction())) {
             throw Refusals.sessionChangedBySql(scope.transaction());
         }
-        TransactionId transaction = scope.transaction();
-        HeldSession standIn = applicationConnection.standIn(transaction);
-        boolean isFirst = !holds(transaction) && !hasEnded(transaction);
-        boolean defers = isFirst && applicationConnection.mayDeferProfile(transaction);
-        SessionProfile profile = isFirst && !defers
-                ? applicationConnection.profileBeforeHolding(transaction, sessionMark, scope.timeLeft())
-                : null;
+        SessionProfile profile = holds(scope.transaction()) || hasEnded(scope.transaction())
+                ? applicationConnection.profile(scope.transaction())
+                : applicationConnection.profileBeforeHolding(scope.transaction(), sessionMark, scope.timeLeft());
         HeldWork.Kind kind = kindOf(applicationConnection);
         while (true) {
             HeldTransaction held;
             boolean isNew = false;
             synchronized (this) {
-                held = findOpen(scope, standIn, profile);
-                if (held == null
-                        && (profile == null ? defers && !holds(transaction) : areAllProfilesRead(transaction))) {
+                held = findOpen(scope, profile);
+                if (held == null) {
                     held = create(scope, applicationConnection, profile, factory);
                     isNew = true;
                 }
-            }
-            if (held == null) {
-                // Only the profiles show whether this work joins a held transaction or needs its own.
-                profile = readProfiles(transaction, applicationConnection);
-                continue;
             }
             if (isNew) {
                 return beginFirst(scope, held, applicationConnection, kind);
             }
             held.checkSagaTurn(scope);
-            held.checkIsolation(scope, applicationConnection.requestedIsolation(), profile);
+            held.session().checkIsolation(scope, applicationConnection.requestedIsolation(), profile);
             applicationConnection.returnToPool();
             HeldWork work = new HeldWork(scope, BranchTransaction.assignId(scope.branches(), tag), held, kind);
             try {
@@ -244,17 +214,12 @@ public final class HeldTransactions implements AutoCloseable {
         }
     }
 
-    private boolean areAllProfilesRead(TransactionId transaction) {
-        return find(transaction, held -> held.session().profile() == null) == null;
-    }
-
     /**
      * Returns the open held transaction, if any. If it has ended without losing work, waits until its connection is
      * released.
      */
-    private @Nullable HeldTransaction findOpen(
-            BranchScope scope, @Nullable HeldSession standIn, @Nullable SessionProfile profile) {
-        HeldTransaction held = find(scope.transaction(), standIn, profile);
+    private @Nullable HeldTransaction findOpen(BranchScope scope, SessionProfile profile) {
+        HeldTransaction held = find(scope.transaction(), profile);
         while (held != null && held.isRestartable()) {
             long remaining = scope.timeLeft().toMillis();
             try {
@@ -268,7 +233,7 @@ public final class HeldTransactions implements AutoCloseable {
             if (remaining <= 0) {
                 throw new BranchRefusedException(scope.transaction(), "it has timed out");
             }
-            held = find(scope.transaction(), standIn, profile);
+            held = find(scope.transaction(), profile);
         }
         return held;
     }
@@ -305,7 +270,7 @@ public final class HeldTransactions implements AutoCloseable {
     private HeldTransaction create(
             BranchScope scope,
             ApplicationConnection applicationConnection,
-            @Nullable SessionProfile profile,
+            SessionProfile profile,
             BranchFactory factory)
             throws SQLException {
         Place place = tryTakePlace(scope).orElseThrow(() -> admission.full(scope, "this one has no place"));
@@ -337,7 +302,7 @@ public final class HeldTransactions implements AutoCloseable {
     private HeldTransaction newHeld(
             BranchScope scope,
             ApplicationConnection applicationConnection,
-            @Nullable SessionProfile profile,
+            SessionProfile profile,
             BranchFactory factory)
             throws SQLException {
         int ordinal = branchesOf(scope.transaction()).stream()

@@ -21,7 +21,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -119,18 +118,8 @@ public final class HeldWork extends LocalBranch {
         return held.borrowed();
     }
 
-    public HeldSession session() {
-        return held.session();
-    }
-
-    /** Must precede a change of the session's isolation level, which does not affect the open transaction. */
-    public void beforeIsolationChange() throws SQLException {
-        held.readProfile();
-    }
-
     @Override
-    public int isolation(Connection connection) throws SQLException {
-        held.readProfile();
+    public int isolation(Connection connection) {
         return held.session().isolation();
     }
 
@@ -147,9 +136,6 @@ public final class HeldWork extends LocalBranch {
         if (!traits.likelyReadOnly() && scope().rules().refusesStaleEntities() && !traits.onlyInserts()) {
             refuseStaleEntities();
             held.conversation().recordWrite(scope());
-        }
-        if (traits.mayChangeProfile()) {
-            held.readProfile();
         }
         if (traits.setsSessionState()) {
             // The change outlives the transaction.
@@ -174,7 +160,6 @@ public final class HeldWork extends LocalBranch {
     /** Runs the application's change of the catalog, which outlives the transaction. */
     public void changeSchema(Sql.Action change) throws SQLException {
         runExclusively(() -> {
-            held.readProfile();
             borrowed().discardOnClose();
             seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
             change.run();
@@ -188,7 +173,7 @@ public final class HeldWork extends LocalBranch {
             return;
         }
         runExclusively(() -> {
-            String expected = Objects.requireNonNull(held.session().profile()).schema();
+            String expected = held.session().profile().schema();
             String actual =
                     transaction().driver().profile(borrowed().connection()).schema();
             if (!actual.equals(expected)) {
@@ -234,10 +219,6 @@ public final class HeldWork extends LocalBranch {
 
     @Override
     public void beforeStatement(Statement statement) throws SQLException {
-        if (held.session().profile() == null && statement.getFetchSize() != 0) {
-            // The session accepts no query while it streams a result.
-            held.readProfile();
-        }
         held.lockConnection(this);
         if (usesSavepointNext) {
             usesSavepointNext = false;

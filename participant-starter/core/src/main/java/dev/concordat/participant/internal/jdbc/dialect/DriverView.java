@@ -47,11 +47,6 @@ public interface DriverView {
     /** Queries the session's profile. Leaves no transaction open that was not open before. */
     SessionProfile profile(Connection connection) throws SQLException;
 
-    /** Whether {@link #profileBeforeHolding} costs a round trip, and {@link #profile} can replace it later in the transaction. */
-    default boolean defersProfile() {
-        return false;
-    }
-
     /**
      * Like {@link #profile}, for a connection whose transaction is about to be held. Where that needs no further round trip, it
      * also begins the transaction with the mark of {@link OpenBranch#beginHeld}.

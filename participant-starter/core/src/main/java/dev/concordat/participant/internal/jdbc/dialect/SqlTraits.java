@@ -21,11 +21,6 @@ public interface SqlTraits {
     /** Whether it may change the schema in which later statements look up unqualified names. */
     boolean changesSchema();
 
-    /** Whether a query for the {@link SessionProfile} may have another result after it. */
-    default boolean mayChangeProfile() {
-        return setsSessionState() || changesSchema();
-    }
-
     /** Whether it most likely writes nothing and locks no row; a function that it calls still may. */
     boolean likelyReadOnly();
 

@@ -141,11 +141,6 @@ final class MySqlDriverView implements DriverView {
         });
     }
 
-    @Override
-    public boolean defersProfile() {
-        return true;
-    }
-
     /** The drivers implement {@link Connection#setReadOnly} with the session's setting, which then is no default. */
     @Override
     public SessionDefaults defaults(Connection connection) throws SQLException {

@@ -70,11 +70,6 @@ record MySqlTraits(
     /** A table as a statement names it; {@code schema} is null if the name is not qualified. */
     record Table(@Nullable String schema, String name) {}
 
-    @Override
-    public boolean mayChangeProfile() {
-        return setsSessionState || runsProgram;
-    }
-
     private static Pattern pattern(String regex) {
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     }

@@ -37,12 +37,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 
-/** Tests conversations whose first call has not read its session's schema and isolation level, with each driver. */
+/** Tests conversations that depend on their session's schema, isolation level or last result, with each driver. */
 @ParameterizedClass
 @EnumSource(MySqlDriver.class)
 @Tag("mysql")
 @Timeout(120)
-class XaDeferredProfileIT {
+class XaSessionProfileIT {
 
     private static final Database DATABASE = MySqlServer.shared().createDatabase();
     private static final String OWN = DATABASE.name();
@@ -57,12 +57,12 @@ class XaDeferredProfileIT {
         void run(Connection connection) throws SQLException;
     }
 
-    XaDeferredProfileIT(MySqlDriver driver) {
+    XaSessionProfileIT(MySqlDriver driver) {
         this.driver = driver;
         this.fixture = new XaFixture(driver.of(DATABASE));
     }
 
-    /** The first conversation of a pool defers nothing. */
+    /** The first conversation of a pool fills its caches. */
     @BeforeEach
     void createTenantAndConverseOnce() throws SQLException {
         MySqlServer.shared().execute("create database if not exists " + TENANT);
@@ -124,6 +124,21 @@ class XaDeferredProfileIT {
 
     private List<String> tenantNotes() {
         return fixture.plain.query("select text from " + TENANT + ".note order by text", (row, n) -> row.getString(1));
+    }
+
+    @Test
+    void statementSeesTheCountsOfThePreviousOne() throws SQLException {
+        call("1", connection -> {
+            write(connection, "a");
+            JdbcFixture.execute(connection, "set @n = row_count()");
+            JdbcFixture.execute(connection, "select sql_calc_found_rows * from (select 1 union select 2) t limit 1");
+            JdbcFixture.execute(connection, "set @found = found_rows()");
+            JdbcFixture.execute(connection, "insert into note (text) values (concat(@n, ' ', @found))");
+        });
+
+        commit(1);
+
+        assertThat(fixture.notes()).containsExactly("1 2", "a");
     }
 
     @Test
