@@ -351,4 +351,27 @@ abstract class JoinedStatementsContract {
 
         assertThat(service.committed("main")).containsExactly("a; set b");
     }
+
+    @Test
+    void updatableResultSetInALaterCallNeedsALocalTransaction() throws Exception {
+        var calls = service.new Caller(true, PrepareMode.ON_REQUEST);
+        calls.call(() -> add(service.jdbc, "a"));
+
+        assertThatThrownBy(() -> calls.call(this::renameThroughResultSet))
+                .hasMessageContainingAll("updatable ResultSet", "@Transactional");
+        calls.call(() -> service.local.executeWithoutResult(status -> renameThroughResultSet()));
+        calls.commit();
+
+        assertThat(service.committed("main")).containsExactly("a+");
+    }
+
+    private void renameThroughResultSet() {
+        service.jdbc.query(
+                connection -> connection.prepareStatement(
+                        "select id, name from item", ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE),
+                (ResultSet row) -> {
+                    row.updateString(2, row.getString(2) + "+");
+                    row.updateRow();
+                });
+    }
 }

@@ -27,6 +27,13 @@ class MariaDbStatementsIT {
     }
 
     @Nested
+    class AfterRollbackCases extends AfterRollbackContract {
+        AfterRollbackCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class ReadIsolationCases extends ReadIsolationContract {
         ReadIsolationCases() {
             super(service);

@@ -32,6 +32,13 @@ class PostgresStatementsIT {
     }
 
     @Nested
+    class AfterRollbackCases extends AfterRollbackContract {
+        AfterRollbackCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class ReadIsolationCases extends ReadIsolationContract {
         ReadIsolationCases() {
             super(service);

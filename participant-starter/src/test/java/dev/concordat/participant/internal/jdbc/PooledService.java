@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -48,10 +49,14 @@ public final class PooledService implements AutoCloseable {
     public static class Application {}
 
     public PooledService(Map<String, Database> databases) {
+        this(databases, 1);
+    }
+
+    public PooledService(Map<String, Database> databases, int poolSize) {
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext beans) -> databases.forEach(
-                        (name, database) -> beans.registerBean(name, DataSource.class, () -> pool(database))))
+                        (name, database) -> beans.registerBean(name, DataSource.class, () -> pool(database, poolSize))))
                 .run(
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
@@ -61,12 +66,12 @@ public final class PooledService implements AutoCloseable {
                         "--concordat.recovery.grace=1h");
     }
 
-    private static DataSource pool(Database database) {
+    private static DataSource pool(Database database, int size) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(database.url());
         pool.setUsername(database.user());
         pool.setPassword(database.password());
-        pool.setMaximumPoolSize(1);
+        pool.setMaximumPoolSize(size);
         return pool;
     }
 
@@ -95,6 +100,22 @@ public final class PooledService implements AutoCloseable {
         return registry.local().prepared().stream()
                 .map(branch -> new BranchKey(call.transaction(), branch))
                 .toList();
+    }
+
+    public DataSource dataSource(String name) {
+        return context.getBean(name, DataSource.class);
+    }
+
+    /** Runs the work in a global transaction that this service begins. */
+    public void global(Runnable work) {
+        context.getBean(GlobalTransactionTemplate.class).execute(transaction -> {
+            work.run();
+            return true;
+        });
+        // The stub coordinator delivers no orders.
+        context.getBean(Databases.class).all().stream()
+                .flatMap(database -> database.resource().inDoubt().stream())
+                .forEach(prepared -> send(Order.COMMIT, prepared.branch()));
     }
 
     public ResourceRouter resource() {

@@ -34,6 +34,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests a primary with a synchronous standby that is stopped, and promoted in the last test. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -169,6 +173,32 @@ class FailoverIT {
             assertThat(key.branch().value()).isEqualTo("1");
             assertThat(service.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
             assertThat(service.health().getStatus()).isEqualTo(Status.UP);
+        }
+    }
+
+    /** The proxy does not call {@code setReadOnly} on the connections of its read-only target. */
+    @Test
+    void aWriteAfterAReadOnTheStandbyOfALazyProxyReachesThePrimary() {
+        try (PooledService service =
+                new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)), 4)) {
+            LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(service.dataSource("writer"));
+            lazy.setReadOnlyDataSource(service.dataSource("reader"));
+            JdbcTemplate jdbc = new JdbcTemplate(lazy);
+            TransactionTemplate writing = new TransactionTemplate(new JdbcTransactionManager(lazy));
+            TransactionTemplate reading = new TransactionTemplate(new JdbcTransactionManager(lazy));
+            reading.setReadOnly(true);
+
+            service.global(() -> {
+                reading.executeWithoutResult(
+                        status -> assertThat(jdbc.queryForObject("select pg_is_in_recovery()", Boolean.class))
+                                .isTrue());
+                writing.executeWithoutResult(status -> jdbc.update(insert("after a read")));
+                reading.executeWithoutResult(
+                        status -> assertThat(jdbc.queryForList("select text from note", String.class))
+                                .contains("after a read"));
+            });
+
+            assertThat(fixture.notes()).contains("after a read");
         }
     }
 

@@ -147,6 +147,13 @@ public final class BranchEnlistment {
                         .anyMatch(database -> database.resource().held().holds(scope.transaction()));
     }
 
+    /** Whether this service is known to have held or prepared work of the scope's transaction. */
+    boolean hasUndecidedWork(BranchScope scope) {
+        return holds(scope)
+                || hasCalledBackElsewhere(scope)
+                || databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database));
+    }
+
     /** Logs a statement outside a local transaction that cannot see a write that its transaction has prepared. */
     void warnIfPrepared(BranchScope scope, Connection connection) throws SQLException {
         if (databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database))

@@ -1,9 +1,12 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.detection.Callers;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,18 @@ final class IndependentTransactionDetector {
         Optional<LocalTransactions.LocalTransaction> transaction =
                 acquiredIn.filter(LocalTransactions.LocalTransaction::isActive).or(LocalTransactions::innermost);
         return transaction.map(this::isIndependentIn).orElse(false) || isLibraryWork();
+    }
+
+    /**
+     * Whether a synchronization uses the connection after a local rollback, and can commit independently as it does in Spring.
+     * It cannot while this service has other work in the scope, because it might need that work's rows or wait for its locks.
+     */
+    boolean followsRollback(BranchScope scope, Connection connection) throws SQLException {
+        Optional<LocalTransactions.LocalTransaction> rolledBack = LocalTransactions.rolledBackIn(scope);
+        return rolledBack.isPresent()
+                && (rolledBack.equals(acquiredIn) || connection.getAutoCommit())
+                && !scope.isReadOnly()
+                && !enlistment.hasUndecidedWork(scope);
     }
 
     /** Whether the independent transaction may only read, because the service has not chosen what {@code REQUIRES_NEW} means. */

@@ -245,7 +245,7 @@ final class InterceptingStatement implements InvocationHandler {
                     if (!writes) {
                         return call(rows, method, arguments);
                     }
-                    interceptor.beforeRowUpdate();
+                    interceptor.beforeRowUpdate(createdOn);
                     DriverView.State previousState = interceptor.beforeStatement(delegate);
                     try {
                         return call(rows, method, arguments);

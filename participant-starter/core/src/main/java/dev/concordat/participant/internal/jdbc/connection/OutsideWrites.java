@@ -152,6 +152,17 @@ public final class OutsideWrites {
         }
     }
 
+    void onEnlistedWriteAfterRollback() {
+        String site = sites.find();
+        if (warned.tryAcquire("after rollback " + site)) {
+            LOG.warn(
+                    "A TransactionSynchronization writes after a rollback while its global transaction has other work in this"
+                            + " service, so an abort or a failed call undoes the write. To keep it, write in a"
+                            + " @TransactionalEventListener(phase = AFTER_ROLLBACK) or with REQUIRES_NEW, at={}",
+                    site);
+        }
+    }
+
     /** When JPA flushes at the commit of a controller's or listener's own transaction, no application code is on the stack. */
     private String writeSite() {
         return sites.findOr(TransactionSynchronizationManager.getCurrentTransactionName());

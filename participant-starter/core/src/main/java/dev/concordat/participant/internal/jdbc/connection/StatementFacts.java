@@ -59,6 +59,7 @@ final class StatementFacts implements StatementPlan.Facts {
             case DECLARED_READ_ONLY -> target.isDeclaredReadOnly();
             case INDEPENDENT_WORK -> detector.isIndependent();
             case LIBRARY_CALLER -> enlistment.independentPackages().isCaller();
+            case AFTER_ROLLBACK -> detector.followsRollback(scope(), target.current());
             case QUERY -> !writes && (sql == null || target.rules().isPlainQuery(sql, enlistment::stores));
             case CHANGES_SESSION -> sql != null && changesSession(target.rules().traits(sql));
             case TAKES_LOCK ->

@@ -72,9 +72,16 @@ final class StatementInterceptor {
         target.onClose(statement);
     }
 
-    void beforeRowUpdate() throws SQLException {
+    /** A result set cannot follow the wrapper to another physical connection, as a statement does. */
+    @SuppressWarnings("ReferenceEquality") // a wrapper may be equal to its target, or to nothing
+    void beforeRowUpdate(Connection queriedOn) throws SQLException {
         lastSql = null;
         router.beforeRowUpdate();
+        Optional<BranchScope> scope = BranchScope.current();
+        if (scope.isPresent() && queriedOn != guard.connection()) {
+            throw Refusals.rowUpdateOutsideLocalTransaction(scope.get().transaction());
+        }
+        requireCurrentConnection(queriedOn);
     }
 
     /** Rejects a statement that was created on a physical connection that the wrapper no longer uses. */
@@ -135,6 +142,7 @@ final class StatementInterceptor {
         }
         current.afterStatement();
         transaction.requireSameSession(current);
+        unenlisted.warnIfAfterRollback(written, lastSql);
         if (written) {
             current.openBranch().markWritten();
             LocalTransactions.innermost().ifPresent(LocalTransactions.LocalTransaction::markWritten);

@@ -26,7 +26,7 @@ final class StatementPlan {
         UNDECIDED,
         /** Outside any branch, under the service's policy for such writes. */
         PLAIN,
-        /** As a library's statement that commits immediately. */
+        /** As a statement that commits immediately. */
         INDEPENDENT_STATEMENT,
         /** In a new local transaction that commits regardless of the global one. */
         INDEPENDENT_TRANSACTION,
@@ -78,6 +78,8 @@ final class StatementPlan {
         INDEPENDENT_WORK,
         /** The caller is in one of the independent packages. */
         LIBRARY_CALLER,
+        /** The caller is a synchronization of a local transaction that has rolled back, and left no work in this service. */
+        AFTER_ROLLBACK,
 
         /** The statement seems to leave nothing behind, such as a write or a lock. */
         QUERY,
@@ -182,9 +184,11 @@ final class StatementPlan {
             return Placement.PLAIN;
         }
         if (is(Fact.AUTO_COMMIT)) {
-            return is(Fact.LIBRARY_CALLER) ? Placement.INDEPENDENT_STATEMENT : Placement.GUARDED_STATEMENT;
+            return is(Fact.LIBRARY_CALLER) || is(Fact.AFTER_ROLLBACK)
+                    ? Placement.INDEPENDENT_STATEMENT
+                    : Placement.GUARDED_STATEMENT;
         }
-        if (is(Fact.INDEPENDENT_WORK)) {
+        if (is(Fact.INDEPENDENT_WORK) || is(Fact.AFTER_ROLLBACK)) {
             return Placement.INDEPENDENT_TRANSACTION;
         }
         if (is(Fact.READ_ONLY_SCOPE)) {
@@ -199,7 +203,7 @@ final class StatementPlan {
     }
 
     private boolean holdsWrites() throws SQLException {
-        return !is(Fact.RESERVE_POOL) && !is(Fact.DECLARED_READ_ONLY) && !is(Fact.READ_ONLY_ACCOUNT);
+        return !is(Fact.RESERVE_POOL) && canWrite();
     }
 
     /**
@@ -228,7 +232,10 @@ final class StatementPlan {
     }
 
     private boolean isIndependent() throws SQLException {
-        return is(Fact.IN_INDEPENDENT_TRANSACTION) || is(Fact.INDEPENDENT_WORK) || is(Fact.LIBRARY_CALLER);
+        return is(Fact.IN_INDEPENDENT_TRANSACTION)
+                || is(Fact.INDEPENDENT_WORK)
+                || is(Fact.LIBRARY_CALLER)
+                || is(Fact.AFTER_ROLLBACK);
     }
 
     private boolean is(Fact fact) throws SQLException {

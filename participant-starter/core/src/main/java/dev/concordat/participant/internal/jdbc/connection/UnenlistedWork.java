@@ -110,12 +110,22 @@ final class UnenlistedWork {
 
     /** Logs a write in a {@code REQUIRES_NEW} transaction, whether or not that is a branch, while its meaning is not chosen. */
     void warnOfRequiresNew(boolean written, @Nullable String sql) throws SQLException {
-        if (LocalTransactions.currentWrites() == RequiresNew.Writes.LOGGED
-                && (written || (sql != null && !guard.rules().traits(sql).likelyReadOnly()))) {
+        if (LocalTransactions.currentWrites() == RequiresNew.Writes.LOGGED && seemsToWrite(written, sql)) {
             enlistment
                     .outsideWrites()
                     .onRequiresNewWrite(LocalTransactions.innermost().orElseThrow());
         }
+    }
+
+    /** Logs a synchronization's write after a rollback that has joined a branch instead of committing independently. */
+    void warnIfAfterRollback(boolean written, @Nullable String sql) throws SQLException {
+        if (LocalTransactions.isAfterRollback() && seemsToWrite(written, sql)) {
+            enlistment.outsideWrites().onEnlistedWriteAfterRollback();
+        }
+    }
+
+    private boolean seemsToWrite(boolean written, @Nullable String sql) throws SQLException {
+        return written || (sql != null && !guard.rules().traits(sql).likelyReadOnly());
     }
 
     /** Called after a statement has succeeded; {@code sql} is its text, if known. */

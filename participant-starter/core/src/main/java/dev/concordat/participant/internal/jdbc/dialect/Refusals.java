@@ -67,6 +67,13 @@ public final class Refusals {
                         + " calling setReadOnly");
     }
 
+    public static BranchRefusedException rowUpdateOutsideLocalTransaction(TransactionId transaction) {
+        return Guards.refuse(
+                transaction,
+                "an updatable ResultSet can change rows only in the local transaction of its query, because the"
+                        + " connection of a conversation is shared between calls. Put @Transactional on the method");
+    }
+
     public static BranchRefusedException onReplica(BranchKey key) {
         return Guards.refuse(
                 key.transaction(),

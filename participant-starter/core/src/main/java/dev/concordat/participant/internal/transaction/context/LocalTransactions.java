@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Tracks the local transactions that Spring has begun on the current thread and not yet completed. The innermost one is
@@ -65,6 +66,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private final RequiresNew.Treatment treatment;
         private final boolean independent;
         private final int initialWorkCount;
+        private final RollbackObserver rollback = new RollbackObserver();
         private boolean completing;
         private boolean committing;
         private boolean connectionFailed;
@@ -253,6 +255,16 @@ public final class LocalTransactions implements TransactionExecutionListener {
                 .filter(inner -> stack().stream().allMatch(local -> local.beganIn(scope) == local.equals(inner)));
     }
 
+    /** Returns the thread's only local transaction in this scope, if it has rolled back and is running its synchronizations. */
+    public static Optional<LocalTransaction> rolledBackIn(BranchScope scope) {
+        return isAfterRollback() ? onlyOneIn(scope) : Optional.empty();
+    }
+
+    /** Whether the thread runs the synchronizations of a local transaction that has rolled back inside a global one. */
+    public static boolean isAfterRollback() {
+        return innermost().filter(local -> local.rollback.hasRolledBack()).isPresent();
+    }
+
     @Override
     public void beforeBegin(TransactionExecution transaction) {
         // A savepoint is not a separate transaction.
@@ -270,6 +282,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure != null) {
             remove(transaction).ifPresent(LocalTransaction::onFailedBegin);
+        } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            innermost()
+                    .filter(local -> local.scope != null && local.execution.equals(transaction))
+                    .ifPresent(local -> TransactionSynchronizationManager.registerSynchronization(local.rollback));
         }
     }
 

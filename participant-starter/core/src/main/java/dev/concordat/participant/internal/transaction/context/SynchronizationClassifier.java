@@ -45,6 +45,7 @@ final class SynchronizationClassifier {
             "org.springframework.jdbc.",
             "org.springframework.orm.",
             "org.mybatis.spring.",
+            RollbackObserver.class.getName(),
             "dev.concordat.participant.internal.adapter.hibernate.",
             "dev.concordat.outbox.internal.");
 
@@ -116,7 +117,7 @@ final class SynchronizationClassifier {
             }
             return false;
         }
-        if (followsSuspension(type)) {
+        if (type == RollbackObserver.class || followsSuspension(type)) {
             return false;
         }
         return overrides(type, AFTER_COMMIT)

@@ -202,11 +202,11 @@ class InterceptingStatementTest {
         watched.getRow();
         watched.moveToInsertRow();
         watched.next();
-        verify(interceptor, never()).beforeRowUpdate();
+        verify(interceptor, never()).beforeRowUpdate(any());
         watched.insertRow();
 
         InOrder order = inOrder(interceptor, rows);
-        order.verify(interceptor).beforeRowUpdate();
+        order.verify(interceptor).beforeRowUpdate(any());
         order.verify(interceptor).beforeStatement(real);
         order.verify(rows).insertRow();
         order.verify(interceptor).afterStatement();

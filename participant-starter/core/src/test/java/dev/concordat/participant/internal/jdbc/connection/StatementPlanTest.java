@@ -26,6 +26,8 @@ class StatementPlanTest {
             single | EXECUTE          | AUTO_COMMIT QUERY                                            | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT DECLARED_TRANSACTION                             | HELD_STATEMENT
             single | EXECUTE          | AUTO_COMMIT DECLARED_READ_ONLY                               | GUARDED_STATEMENT
+            single | EXECUTE          | AFTER_ROLLBACK                                               | INDEPENDENT_TRANSACTION
+            single | EXECUTE          | AUTO_COMMIT AFTER_ROLLBACK                                   | INDEPENDENT_STATEMENT
             single | EXECUTE          | AUTO_COMMIT READ_ONLY_ACCOUNT                                | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT REPLICA                                          | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT REPLICA HELD                                     | HELD_STATEMENT
@@ -73,6 +75,7 @@ class StatementPlanTest {
             held   | CREATE SAVEPOINT | AUTO_COMMIT HELD                                             | UNDECIDED
             held   | EXECUTE UNWRAP   | AUTO_COMMIT HELD                                             | GUARDED_STATEMENT
             held   | EXECUTE          | DECLARED_READ_ONLY                                           | EARLY_BRANCH
+            held   | EXECUTE          | REPLICA                                                      | EARLY_BRANCH
             held   | EXECUTE          | READ_ONLY_ACCOUNT                                            | EARLY_BRANCH
             held   | EXECUTE          | RESERVE_POOL                                                 | EARLY_BRANCH
             held   | EXECUTE          | RESERVE_POOL HELD                                            | HELD_TRANSACTION
