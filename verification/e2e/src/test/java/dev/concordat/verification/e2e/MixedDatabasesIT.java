@@ -10,6 +10,7 @@ import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.stack.TotalReads;
 import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,13 +22,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
 
 /** Runs the sample with bank-a on PostgreSQL, and bank-b and the transfer service on MariaDB, with fees and events. */
 @Tag("exhaustive")
-@EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "the bundled MariaDB runs only there")
+@NeedsLocalMySql
 class MixedDatabasesIT {
 
     private static final int TRANSFERS = 120;

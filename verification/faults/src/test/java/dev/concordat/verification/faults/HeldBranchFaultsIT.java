@@ -8,6 +8,7 @@ import dev.concordat.verification.faults.Customers.Caller;
 import dev.concordat.verification.faults.PausingProxy.Point;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import dev.concordat.verification.support.Nginx;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 @Tag("crash")
+@NeedsLocalMySql
 class HeldBranchFaultsIT {
 
     private static final boolean FULL = !System.getProperty("crash.ways", "").isEmpty();

@@ -16,6 +16,7 @@ import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests the mechanisms that keep an incident small, with two services on PostgreSQL and MariaDB. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@NeedsLocalMySql
 class IncidentsIT {
 
     private final URI coordinator = SharedServers.shared().coordinator();

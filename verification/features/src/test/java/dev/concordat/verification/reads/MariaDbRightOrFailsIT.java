@@ -11,6 +11,7 @@ import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.MySqlServer;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -239,6 +240,7 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
 
     /** The copy has the primary's id and accepts writes. Its channel is stopped, so that it lags. */
     @Test
+    @NeedsLocalMySql
     void replicaWithoutReadOnlyFailsTheRead() throws Exception {
         try (LocalMySql replica = LocalMySql.start()) {
             Database copy = replica.createDatabase(database.name());

@@ -8,6 +8,7 @@ import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,6 +64,7 @@ class LeftoversTest {
     }
 
     @Test
+    @NeedsLocalMySql
     void findsOpenAndPreparedTransactionsOnMariaDb() throws SQLException {
         try (LocalMySql server = LocalMySql.start()) {
             verify(

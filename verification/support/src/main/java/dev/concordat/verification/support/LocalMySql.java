@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A durable MariaDB or MySQL server in a child process, on the loopback address. It can be stopped or killed, and
  * restarted with the same data and port. When this JVM exits, for any reason, the server is killed and its data is
- * deleted.
+ * deleted. Annotate a test that starts one with {@link NeedsLocalMySql}.
  */
 public final class LocalMySql implements MySqlServer {
 

@@ -234,6 +234,8 @@ public final class LocalPostgres implements PostgresServer {
         if (await(initdb) != 0) {
             throw new IllegalStateException("initdb failed: " + Files.readString(log()));
         }
+        // syncfs is faster, but PostgreSQL has it only on Linux.
+        String syncMethod = System.getProperty("os.name").equals("Linux") ? "syncfs" : "fsync";
         Files.writeString(data().resolve("postgresql.auto.conf"), """
                 port = %d
                 listen_addresses = '%s'
@@ -243,8 +245,8 @@ public final class LocalPostgres implements PostgresServer {
                 shared_buffers = 64MB
                 fsync = on
                 synchronous_commit = on
-                recovery_init_sync_method = syncfs
-                """.formatted(site.port(), site.address()));
+                recovery_init_sync_method = %s
+                """.formatted(site.port(), site.address(), syncMethod));
         if (site.clients() != null) {
             Files.writeString(
                     data().resolve("pg_hba.conf"),

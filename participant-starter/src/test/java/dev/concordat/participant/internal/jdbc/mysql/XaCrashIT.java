@@ -17,6 +17,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.LocalMySql;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -39,6 +40,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Tests crashes and disconnects, on a server of its own with a binary log. {@code -Dxa.races} sets the number of races. */
 @Tag("long")
 @Tag("mysql")
+@NeedsLocalMySql
 class XaCrashIT {
 
     private static final LocalMySql SERVER =

@@ -12,6 +12,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("mysql")
+@NeedsLocalMySql
 class XaFailoverIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

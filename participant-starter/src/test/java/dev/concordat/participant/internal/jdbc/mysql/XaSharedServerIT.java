@@ -15,6 +15,7 @@ import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.internal.XaName;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalMySql;
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -48,6 +49,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("exhaustive")
 @Timeout(600)
 @Tag("mysql")
+@NeedsLocalMySql
 class XaSharedServerIT {
 
     private static final LocalMySql SERVER = LocalMySql.start("--log-bin", "--sync-binlog=1");
