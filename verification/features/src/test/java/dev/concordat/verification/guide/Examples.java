@@ -9,7 +9,7 @@ import javax.tools.ToolProvider;
 /** Compiles the code of a page against the libraries of the tests. */
 final class Examples {
 
-    static final String CLASS_PATH =
+    private static final String CLASS_PATH =
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
 
     private Examples() {}

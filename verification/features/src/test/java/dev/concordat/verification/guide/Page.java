@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A documentation page, from which tests extract files and shell commands. */
+/** A documentation page, from which tests extract files and code. */
 record Page(String text) {
 
     private static final Path DOCS =
@@ -41,20 +40,5 @@ record Page(String text) {
                 .filter(block -> block.contains(part))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("the page has no code with " + part));
-    }
-
-    /** Returns the command blocks below a heading. */
-    List<String> commands(String heading) {
-        int start = text.indexOf("\n## " + heading + "\n");
-        if (start < 0) {
-            throw new AssertionError("the page has no heading " + heading);
-        }
-        int end = text.indexOf("\n## ", start + 1);
-        return Pattern.compile("```([a-z]*)\n(.*?)```", Pattern.DOTALL)
-                .matcher(text.substring(start, end))
-                .results()
-                .filter(block -> block.group(1).isEmpty())
-                .map(block -> block.group(2))
-                .toList();
     }
 }
