@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a participant's background work: inquiries, leases and database checks. */
 @Tag("long")
+@Tag("postgresql")
 class RecoveryIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.protocol.internal.OnePhase;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests one-phase commit in PostgreSQL. */
+@Tag("postgresql")
 class PostgresOnePhaseIT extends OnePhaseContract {
 
     PostgresOnePhaseIT() throws IOException {

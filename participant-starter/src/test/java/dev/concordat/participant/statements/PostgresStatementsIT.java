@@ -2,12 +2,14 @@ package dev.concordat.participant.statements;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the contracts of this package on PostgreSQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("postgresql")
 class PostgresStatementsIT {
 
     private final StatementsService service = new StatementsService(true);

@@ -23,6 +23,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 @Tag("long")
+@Tag("postgresql")
 class StrictPostgresIT {
 
     private final StatementsService service = InstalledPostgres.preferredIn(() -> new StatementsService(true));

@@ -26,11 +26,13 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests reading a real database, including how results beyond the limits are reported. */
 @Timeout(60)
+@Tag("postgresql")
 class DatabaseReaderIT {
 
     private static final Path FENCE =

@@ -36,6 +36,7 @@ import org.springframework.web.client.RestClient;
 
 /** Tests that each cycle of waiting transactions costs one victim, and contention without a cycle none. */
 @ExtendWith(Ledgers.Shared.class)
+@Tag("postgresql")
 class DeadlockIT {
 
     private final Ledgers ledgers;

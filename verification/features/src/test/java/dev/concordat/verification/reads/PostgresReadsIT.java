@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 
 /** Tests consistent reads on PostgreSQL, with the coordinator of the test kit. */
+@Tag("postgresql")
 class PostgresReadsIT extends ConsistentReadCases {
 
     private final LocalPostgres postgres = closeLater(InstalledPostgres.preferredIn(LocalPostgres::start));

@@ -30,6 +30,7 @@ import reactor.core.publisher.Mono;
 
 /** Tests PostgreSQL's catalog changes, and the results that are evaluated too late. */
 @Tag("long")
+@Tag("postgresql")
 class PostgresRightOrFailsIT extends RightOrFailsCases {
 
     private final LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);

@@ -21,6 +21,7 @@ import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
+@Tag("postgresql")
 class PostgresOutboxIT extends OutboxCases {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

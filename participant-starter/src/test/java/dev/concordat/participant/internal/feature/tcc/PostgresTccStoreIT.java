@@ -21,11 +21,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests the cost of closing TCC records, in rows read and in round trips. */
+@Tag("postgresql")
 class PostgresTccStoreIT {
 
     private static final Gid.Owner OWNER = new Gid.Owner("main", new ParticipantName("seats"));

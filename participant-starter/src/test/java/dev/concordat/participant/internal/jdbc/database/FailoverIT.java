@@ -44,6 +44,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Tag("postgresql")
 class FailoverIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

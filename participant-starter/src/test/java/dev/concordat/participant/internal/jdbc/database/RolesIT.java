@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("postgresql")
 class RolesIT {
 
     private final LocalPostgres server = LocalPostgres.start();

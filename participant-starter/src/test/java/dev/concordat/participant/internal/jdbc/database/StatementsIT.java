@@ -36,6 +36,7 @@ import org.postgresql.PGConnection;
 
 /** Tests the actual effects of statements in a global transaction, against a real server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("postgresql")
 class StatementsIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.asm.ClassReader;
@@ -31,6 +32,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
  * tables.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("postgresql")
 class CatalogQueriesIT {
 
     private static final int CONSTANT_STRING = 8;

@@ -10,11 +10,13 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commit of an apparently read-only transaction against a real PostgreSQL. */
+@Tag("postgresql")
 class GuardedCommitIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

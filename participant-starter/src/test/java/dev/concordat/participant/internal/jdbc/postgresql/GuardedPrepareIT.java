@@ -36,6 +36,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests the PostgreSQL behavior that the design relies on, and the prepare batch that uses it. */
+@Tag("postgresql")
 class GuardedPrepareIT {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));

@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.net.URI;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the round trips of a conversation on PostgreSQL. */
+@Tag("postgresql")
 class PostgresConversationCostIT extends ConversationCostContract {
 
     private final Database direct = PostgresServer.shared().createDatabase();

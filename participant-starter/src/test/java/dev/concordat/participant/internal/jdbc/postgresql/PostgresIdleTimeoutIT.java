@@ -7,7 +7,9 @@ import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.verification.support.PostgresServer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
+@Tag("postgresql")
 class PostgresIdleTimeoutIT extends IdleTimeoutContract {
 
     private final JdbcFixture fixture = new JdbcFixture(PostgresServer.shared().createDatabase()).withTables();
