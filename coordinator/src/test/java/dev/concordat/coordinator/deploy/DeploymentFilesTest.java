@@ -92,6 +92,7 @@ class DeploymentFilesTest {
         Set<String> known = properties();
         for (Path file : List.of(
                 ROOT.resolve("docker-compose.yml"),
+                ROOT.resolve("docker-compose.dev.yml"),
                 Path.of("deploy", "systemd", "coordinator.env"),
                 Path.of("deploy", "systemd", "concordat-coordinator.service"),
                 KUBERNETES.resolve("coordinators.yaml"),
