@@ -40,6 +40,7 @@ import org.springframework.dao.DataAccessException;
 /** Tests the history in a real database: rows are written once, found by every criterion, and purged on time. */
 @Timeout(300)
 @Tag("long")
+@Tag("postgresql")
 class HistoryIT {
 
     private static final Duration LONG = Duration.ofDays(10_000);

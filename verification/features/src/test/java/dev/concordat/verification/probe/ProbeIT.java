@@ -2,6 +2,7 @@ package dev.concordat.verification.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ class ProbeIT {
 
     @Test
     @Tag("exhaustive")
+    @NeedsLocalMySql
     void mariaDbRowsTccEffectsAndMessagesMatchTheirDecisions() throws IOException {
         run(
                 "mixed",
