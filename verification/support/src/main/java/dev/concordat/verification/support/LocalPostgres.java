@@ -236,7 +236,8 @@ public final class LocalPostgres implements PostgresServer {
         }
         // syncfs is faster, but PostgreSQL has it only on Linux.
         String syncMethod = System.getProperty("os.name").equals("Linux") ? "syncfs" : "fsync";
-        Files.writeString(data().resolve("postgresql.auto.conf"), """
+        Files.writeString(
+                data().resolve("postgresql.auto.conf"), """
                 port = %d
                 listen_addresses = '%s'
                 unix_socket_directories = ''
