@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("regular")
 class CrossSiteRequestsTest {
 
+    private static final String FORM = "Content-Type: application/x-www-form-urlencoded";
+
     @TempDir
     static Path directory;
 
@@ -42,6 +44,7 @@ class CrossSiteRequestsTest {
 
     static Stream<RequestCase> fromOtherSites() {
         String own = "Host: " + authority();
+        String referer = "Referer: http://evil.example/";
         String foreignHost = "Host: evil.example:" + port();
         return Stream.of(
                 new RequestCase("POST", "/abort", 403, List.of(own, "Origin: http://evil.example")),
@@ -57,9 +60,11 @@ class CrossSiteRequestsTest {
                 new RequestCase("POST", "/abort", 421, List.of(foreignHost)),
                 new RequestCase("GET", "", 421, List.of(foreignHost)),
                 new RequestCase("POST", "/abort", 421, List.of(foreignHost, "Origin: http://evil.example:" + port())),
-                new RequestCase("POST", "/abort", 415, List.of(own, "Content-Type: application/x-www-form-urlencoded")),
-                new RequestCase("POST", "/abort", 415, List.of(own, "Content-Type: text/plain")),
-                new RequestCase("POST", "/abort", 415, List.of(own, "Content-Type: multipart/form-data; boundary=x")));
+                new RequestCase("POST", "/abort", 403, List.of(own, FORM, "Origin: http://evil.example")),
+                new RequestCase("POST", "/abort", 415, List.of(own, FORM, "Upgrade-Insecure-Requests: 1")),
+                new RequestCase("POST", "/abort", 415, List.of(own, referer, "Content-Type: text/plain")),
+                new RequestCase(
+                        "POST", "/abort", 415, List.of(own, referer, "Content-Type: multipart/form-data; boundary=x")));
     }
 
     @ParameterizedTest

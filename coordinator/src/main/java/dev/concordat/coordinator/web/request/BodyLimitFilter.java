@@ -44,7 +44,7 @@ final class BodyLimitFilter extends OncePerRequestFilter {
             refuse(limit, request, response);
             return;
         }
-        chain.doFilter(new BufferedRequest(request, body), response);
+        chain.doFilter(new BufferedRequest(body.length == 0 ? EmptyBodyRequest.of(request) : request, body), response);
     }
 
     /** An abort gets the larger limit too, because its reason can be a whole stack trace. */
