@@ -57,6 +57,9 @@ public record TransactionId(String value) implements Comparable<TransactionId> {
      * @throws IllegalArgumentException if it is not a ULID
      */
     public static TransactionId parse(String text) {
+        if (text.indexOf('"') >= 0 || text.indexOf('\'') >= 0) {
+            throw new IllegalArgumentException("a transaction id has no quotes; remove them, as jq -r does");
+        }
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > LAST_ASCII) {
                 throw new IllegalArgumentException("a transaction id is Crockford base32");

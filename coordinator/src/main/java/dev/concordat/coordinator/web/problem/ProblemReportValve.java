@@ -16,6 +16,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ProblemReportValve extends ErrorReportValve {
 
     private static final int FIRST_ERROR = 400;
+    private static final String MALFORMED =
+            "The URL or a header is malformed or too long. A URL cannot contain quotes, braces"
+                    + " or spaces: if a transaction id is in quotes, remove them, as jq -r does.";
 
     private final JsonMapper mapper = JsonMapper.builder()
             .changeDefaultPropertyInclusion(always -> JsonInclude.Value.ALL_NON_NULL)
@@ -27,7 +30,9 @@ public final class ProblemReportValve extends ErrorReportValve {
         if (status < FIRST_ERROR || response.getContentWritten() > 0 || !response.setErrorReported()) {
             return;
         }
-        ProblemException problem = ProblemAdvice.ofStatus(status);
+        ProblemException problem = status == HttpServletResponse.SC_BAD_REQUEST
+                ? Problem.INVALID_REQUEST.because(MALFORMED)
+                : ProblemAdvice.ofStatus(status);
         try {
             HttpServletResponse servletResponse = response.getResponse();
             ProblemWriter.send(
