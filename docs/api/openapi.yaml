@@ -1186,7 +1186,8 @@ paths:
       - Transactions
       summary: Decide to abort
       description: "Durable even for an unknown id: a later commit of that id is rejected.\
-        \ Roles: client, operator."
+        \ It cannot undo a call that did not participate, such as one to a service\
+        \ without the starter. Roles: client, operator."
       operationId: abort
       parameters:
       - name: id
@@ -1454,6 +1455,37 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/TicketView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/transactions/{id}/uncounted:
+    post:
+      tags:
+      - Participants
+      summary: Report the branches that a failed call with a ticket has left
+      description: "Sent by a service, not by its caller. Once the transaction is\
+        \ decided, those that the decision does not list get an abort order. It changes\
+        \ no outcome, and may be repeated or omitted. It ignores receipts and veto.\
+        \ Roles: participant, operator."
+      operationId: reportUncounted
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CallReport"
+        required: true
+      responses:
+        "204":
+          description: "received, but not stored durably"
         default:
           description: a problem; its type ends in the slug
           content:

@@ -71,7 +71,7 @@ async function abort({ transaction, name }) {
   const confirmed = await ask(close => html`<form @submit=${event => { event.preventDefault(); close(true) }}>
     <h2 id="dialog-title" tabindex="-1">Abort this transaction?</h2>
     <blockquote>${name ?? nothing} <code>${transaction}</code></blockquote>
-    <p>Its work is rolled back, and an initiator that is still running fails.</p>
+    <p>None of its branches takes effect, and an initiator that is still running fails. Writes outside the transaction remain.</p>
     <div class="buttons">
       <button type="button" @click=${() => close(false)}>Cancel</button>
       <button type="submit" class="danger">Yes, abort it</button>

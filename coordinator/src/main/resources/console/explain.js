@@ -1,6 +1,6 @@
 /** Pure functions that explain a transaction's problem in plain words and name the safe next step. */
 
-import { list } from './format.js'
+import { list, plural } from './format.js'
 
 const PATIENCE = 5_000
 
@@ -155,6 +155,53 @@ function committed(transaction) {
   return transaction.branches.length ? 'It is committed, with every branch that its commit listed.' : 'It is committed, and its commit listed no branch.'
 }
 
+const abortDetail = transaction => transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
+
+/** Returns both numbers and the possible causes, if a plain REST caller's commit had the wrong number of calls. */
+function miscount(transaction) {
+  const [, expected, reported, causes] = (transaction.reason === 'vote-refused' && /^call-count: \D+(\d+)\D+(\d+)\. (.*)$/s.exec(abortDetail(transaction))) || []
+  return causes && { expected: Number(expected), reported: Number(reported), causes }
+}
+
+/** A timeline with this many events records no further calls. */
+const FULL_TIMELINE = 128
+
+/** Describes the number of a plain REST caller's calls, if it has any. */
+export function calls(transaction) {
+  const wrong = miscount(transaction)
+  if (wrong) {
+    return `${wrong.reported} reported, ${wrong.expected} expected`
+  }
+  const reported = transaction.timeline.filter(({ event }) => event === 'call-reported').length
+  return reported ? `${transaction.timeline.length < FULL_TIMELINE ? '' : 'at least '}${reported} reported` : undefined
+}
+
+/** Explains a wrong number of calls, if that has aborted the transaction. */
+export function explainMiscount(transaction) {
+  const wrong = miscount(transaction)
+  return wrong && {
+    tone: 'warning',
+    headline: `It is aborted, because its commit expected ${plural(wrong.expected, 'call')}, but the services reported ${wrong.reported}.`,
+    meaning: `${wrong.causes}. No call that participated is committed.`,
+    next: wrong.expected > wrong.reported
+      ? 'Find the missing call, and check the data of its service: a second attempt could write twice.'
+      : 'Check how the caller counts, and whether a proxy or an HTTP client sends requests twice.',
+    act: false,
+  }
+}
+
+function aborted(transaction) {
+  // A summary lacks the detail that distinguishes these two.
+  const reason = transaction.summary && transaction.reason === 'vote-refused' ? 'a branch could not commit, or the number of calls was wrong' : REASONS[transaction.reason]
+  const detail = abortDetail(transaction)
+  return {
+    ...quiet(`It is aborted, because ${reason ?? 'an abort was decided'}.`, transaction.saga
+      ? 'Nothing to do here: its steps are cancelled.'
+      : 'Nothing to do here: none of its branches took effect. Writes outside them remain, such as those of a service without the starter. An instance that is frozen or unreachable may still hold its locks.'),
+    meaning: detail && `Detail: “${detail}”.`,
+  }
+}
+
 function ended(transaction) {
   const records = transaction.timeline.map(recorded).filter(Boolean)
   const told = records.map(({ branch, outcome, who, reason }) => `Branch ${branch} was recorded as ${outcome} by ${who}: ${reason}`).join('. ')
@@ -167,11 +214,8 @@ function ended(transaction) {
       act: false,
     }
   }
-  const ending = transaction.status === 'committed'
-    ? quiet(committed(transaction), 'Nothing to do.')
-    : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, `Nothing to do here: ${transaction.saga ? 'its steps are cancelled' : 'none of its work took effect'}. Its initiator can do the work again.${transaction.saga ? '' : ' An instance that is frozen or unreachable may still hold its locks.'}`)
-  const words = transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
-  return { ...ending, meaning: [words && `Detail: “${words}”.`, told].filter(Boolean).join(' ') }
+  const ending = transaction.status === 'committed' ? quiet(committed(transaction), 'Nothing to do.') : aborted(transaction)
+  return { ...ending, meaning: [ending.meaning, told].filter(Boolean).join(' ') }
 }
 
 /** Returns the problem in one sentence, its meaning, and the next step. */

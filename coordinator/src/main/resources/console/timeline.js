@@ -15,6 +15,7 @@ const WORDS = {
   begun: 'begun',
   'branch-enlisted': 'joined',
   'branch-voted': 'voted',
+  'call-reported': 'call reported',
   'commit-decided': 'decided to commit',
   'abort-decided': 'decided to abort',
   'branch-acknowledged': 'done',

@@ -2,12 +2,15 @@
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
-import { live } from '../live.js'
+import { live, now } from '../live.js'
 import { chart } from '../chart.js'
 import { count, duration, list, plural, since } from '../format.js'
 import { icon, loading, state, table } from '../ui.js'
 
 const RECENT = 10
+
+/** Half the default timeout. A younger transaction is probably just running. */
+const OPEN_TOO_LONG = 30_000
 
 /** Averages the last few seconds, because single values fluctuate. */
 function recent(field) {
@@ -20,10 +23,11 @@ const newest = field => live.past.findLast(second => second[field] !== undefined
 
 function verdict() {
   const { stuck, pulse } = live
-  if (stuck.transactions === 0 && stuck.inquired.transactions > 0) {
+  const open = stuck.inquired.transactions
+  if (stuck.transactions === 0 && open > 0 && now() - Date.parse(stuck.inquired.items[0].createdAt) > OPEN_TOO_LONG) {
     return html`
       <section class="verdict alarm">${icon('triangle')}<div>
-        <h2>${plural(stuck.inquired.transactions, 'transaction is', 'transactions are')} waiting for a decision</h2>
+        <h2>${plural(open, 'transaction is', 'transactions are')} waiting for a decision</h2>
         <p>Their rows stay locked meanwhile. The oldest transaction began ${since(stuck.inquired.items[0].createdAt)} ago.</p></div>
         <a class="button primary" href="/console/in-doubt">See what to do</a></section>`
   }
@@ -31,7 +35,8 @@ function verdict() {
     return html`
       <section class="verdict calm">${icon('check')}<div>
         <h2>Nothing is stuck</h2>
-        <p>${pulse.committing + pulse.aborting === 0 ? 'No decision is waiting to be delivered.' : `${plural(pulse.committing + pulse.aborting, 'decision')} being delivered.`}</p></div></section>`
+        <p>${pulse.committing + pulse.aborting === 0 ? 'No decision is waiting to be delivered.' : `${plural(pulse.committing + pulse.aborting, 'decision')} being delivered.`}
+          ${open ? html`<a href="/console/in-doubt">${plural(open, 'transaction is', 'transactions are')} waiting for a decision.</a>` : nothing}</p></div></section>`
   }
   const who = stuck.debtors.map(debtor => debtor.participant)
   return html`

@@ -3,7 +3,7 @@
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
 import { live, now, viewer } from '../live.js'
-import { explain, explainUnlisted, isOpen, isStep, progress, resolvable } from '../explain.js'
+import { calls, explain, explainMiscount, explainUnlisted, isOpen, isStep, progress, resolvable } from '../explain.js'
 import { at, due, duration, local, since } from '../format.js'
 import { failure, forOperators, icon, loading, onlyOperators, state, status, table, toast } from '../ui.js'
 import { resolveButton, retryButton } from '../actions.js'
@@ -71,11 +71,13 @@ export default ({ paint, argument: id }) => {
       <span class="hint">${allowed ? `Only if ${branch.participant} ${isStep(branch) ? 'can never complete this step' : 'will never come back'}: otherwise it completes branch ${branch.branch} itself.` : why}</span></p>`
   }
 
-  /** "Nothing to do" would contradict a warning about open or omitted branches. */
+  /** "Nothing to do" would contradict a warning about open or omitted branches, or about the calls. */
   function matters() {
     const diagnosis = explain(shown, now())
-    return html`${unlisted.length ? matter('Omitted branches', explainUnlisted(unlisted)) : nothing}
-      ${diagnosis.tone === 'calm' && open.length + unlisted.length ? nothing : matter('Diagnosis', diagnosis)}`
+    const miscount = explainMiscount(shown)
+    return html`${miscount ? matter('Wrong number of calls', miscount) : nothing}
+      ${unlisted.length ? matter('Omitted branches', explainUnlisted(unlisted)) : nothing}
+      ${diagnosis.tone === 'calm' && (miscount || open.length + unlisted.length) ? nothing : matter('Diagnosis', diagnosis)}`
   }
 
   function matter(label, { tone, headline, meaning, next: step, act }) {
@@ -142,6 +144,7 @@ export default ({ paint, argument: id }) => {
         ${fact('Decided', shown.decidedAt && html`to ${shown.decision}, ${at(shown.decidedAt)}`)}
         ${fact('Ended', shown.completedAt && at(shown.completedAt))}
         ${fact('Took', shown.completedAt ? duration(Date.parse(shown.completedAt) - Date.parse(shown.createdAt)) : html`${since(shown.createdAt)} so far`)}
+        ${fact('Calls', calls(shown))}
         ${fact('Deadline', !shown.decision && shown.deadline && due(shown.deadline))}
       </dl>
       ${shown.saga ? steps() : nothing}

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
 import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.CallCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class Advice {
             // An abort need not list every branch, and any instance of a participant may acknowledge it.
             return view.saga() != null
                     ? "It is aborted, and its steps are cancelled."
-                    : "It is aborted, so none of its work takes effect.\n"
+                    : "It is aborted, so none of its branches takes effect. Writes outside them remain.\n"
                             + "An instance that is frozen or unreachable may still hold its locks.";
         }
         return view.branches().stream().anyMatch(branch -> Steps.isToBeCancelled(view, branch))
@@ -73,6 +74,12 @@ final class Advice {
             steps.add(NextStep.of("Nothing about a rolled back branch whose call failed or was retried. Otherwise its"
                     + " write is lost: repair the data, and make the initiator list every branch of each"
                     + " Concordat-Branches header."));
+        }
+        if (view.timeline().stream()
+                .anyMatch(event -> event.detail() != null && event.detail().endsWith(CallCount.WRITES_REMAIN))) {
+            steps.add(
+                    NextStep.of("Check the data of the services that its caller called. A call that did not participate"
+                            + " keeps its writes, so a second attempt could write twice."));
         }
         if (steps.isEmpty()
                 && view.status().equals("aborted")

@@ -8,6 +8,7 @@ import dev.concordat.coordinator.runtime.PendingAcknowledgements;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.SharedVoting;
 import dev.concordat.coordinator.runtime.StateView;
+import dev.concordat.coordinator.runtime.UncountedBranches;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,6 +47,14 @@ class DispatchConfiguration {
             DispatchSettings settings,
             InstantSource clock) {
         return new SharedPrepareRound(view, gateway, circuitBreakers, settings, new MonotonicClock(clock));
+    }
+
+    @Bean
+    UncountedBranches uncountedBranches(
+            StateView view, @Qualifier("deliveryGateway") Gateway gateway, AppliedFeed feed) {
+        UncountedBranches branches = new UncountedBranches(view, new BestEffortAborts(view, gateway)::send);
+        feed.subscribe(branches);
+        return branches;
     }
 
     @Bean

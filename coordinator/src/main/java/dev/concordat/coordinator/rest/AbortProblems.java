@@ -8,41 +8,64 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.internal.CallCount;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Explains to a caller why its transaction is aborted. */
 final class AbortProblems {
 
-    /** A call without the context has committed on its own, so this must not claim that nothing took effect. */
-    static final String CALLS_ROLLED_BACK = "The calls that carried the context are rolled back.";
+    /** Only the caller knows whether all its calls have participated, so this claims no more and advises no repeat. */
+    static final String CALLS_DISCARDED =
+            "No call that participated is committed. Any other call, such as one to a service"
+                    + " without the starter, keeps its writes.";
 
-    private static final String REPEAT = " Repeat them in a new transaction.";
-
+    private static final String CHECK_WRITES =
+            " No call that participated is committed. Check the data of the services: a second attempt could write twice.";
+    private static final String REPEAT =
+            " The calls that you counted are rolled back. If you made no other writes, repeat them in a new transaction.";
     private static final String REFUSED = AbortReason.VOTE_REFUSED.wireName() + ": ";
 
     private AbortProblems() {}
 
-    /** Returns the problem for an initiator that lists its branches. */
+    /** Returns the problem for a request without a count, usually from an initiator that lists its branches. */
     static ProblemException of(GlobalTransaction aborted, AbortReason reason) {
-        return problem(
-                aborted,
-                reason,
-                cause(aborted, reason)
-                        + ": none of its work will take effect; do the work again in a new transaction.");
+        return reportedCalls(aborted) > 0 || detailOf(aborted, reason).startsWith(REFUSED + CallCount.MISMATCH_PREFIX)
+                ? forCalls(aborted, reason, null)
+                : problem(
+                        aborted,
+                        reason,
+                        cause(aborted, reason)
+                                + ": none of its branches will take effect, so their work needs a new transaction.");
     }
 
-    /** Returns the problem for a plain REST caller, which knows neither branches nor receipts. */
-    static ProblemException forCalls(GlobalTransaction aborted, AbortReason reason) {
+    /**
+     * Returns the problem for a plain REST caller, which knows neither branches nor receipts.
+     *
+     * @param expected the count in its commit, or null for another request
+     */
+    static ProblemException forCalls(GlobalTransaction aborted, AbortReason reason, @Nullable Integer expected) {
         String detail = detailOf(aborted, reason);
         String cause = detail.startsWith(REFUSED) ? detail.substring(REFUSED.length()) : cause(aborted, reason);
-        String remedy = REPEAT;
-        if (cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX)) {
+        String remedy =
+                expected != null && expected > 0 && expected == reportedCalls(aborted) ? REPEAT : " " + CALLS_DISCARDED;
+        if (cause.startsWith(CallCount.MISMATCH_PREFIX)) {
+            remedy = cause.endsWith(CallCount.WRITES_REMAIN) ? CHECK_WRITES : " " + CALLS_DISCARDED;
+        } else if (cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX)) {
             cause = ReceiptsHeader.MISMATCH_PREFIX + "a service holds writes of a call that failed, was repeated or was"
                     + " lost, and cannot separate them from those of the other calls";
-        } else if (detail.startsWith(REFUSED) && !cause.startsWith(CallCount.MISMATCH_PREFIX)) {
+        } else if (detail.startsWith(REFUSED)) {
             cause = "A service refused: " + cause;
-            remedy = " A new transaction can succeed only if that cause has passed.";
+            remedy = " " + CALLS_DISCARDED + " A new transaction can succeed only if that cause has passed.";
+        } else if (reason == AbortReason.VOTE_REFUSED && aborted.timeline().isSummary()) {
+            cause = "A service refused, or the number of calls was wrong";
         }
-        return problem(aborted, reason, cause + ". " + CALLS_ROLLED_BACK + remedy);
+        return problem(aborted, reason, cause + "." + remedy);
+    }
+
+    /** Returns a lower bound, because a long timeline omits calls, and a summary has none. */
+    private static long reportedCalls(GlobalTransaction aborted) {
+        return aborted.timeline().events().stream()
+                .filter(event -> event.kind() == TransactionEvent.Kind.CALL_REPORTED)
+                .count();
     }
 
     static ProblemException problem(GlobalTransaction aborted, AbortReason reason, String detail) {

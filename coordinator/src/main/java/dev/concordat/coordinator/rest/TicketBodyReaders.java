@@ -31,13 +31,17 @@ final class TicketBodyReaders implements BodyReaders {
     }
 
     private static CallReport report(JsonFields fields) {
-        CallReport report = new CallReport(
+        return new CallReport(
                 fields.value("ticket", TicketContext::checkTicket),
                 fields.value("call", BranchId::new).value(),
                 fields.value("participant", ParticipantName::new).value(),
                 Objects.requireNonNullElse(TransactionBodyReaders.branches(fields), List.of()),
                 fields.optionalRawText("receipts"),
                 fields.optionalReason("veto"));
+    }
+
+    /** Rejects a report that could add unchecked work to the transaction. */
+    static void requireCountable(CallReport report) {
         report.branches().forEach(branch -> check(branch, report));
         Set<String> withReceipt = TransactionController.parseReceipts(report.receipts()).keySet().stream()
                 .map(BranchId::value)
@@ -50,7 +54,6 @@ final class TicketBodyReaders implements BodyReaders {
             throw Problem.INVALID_REQUEST.because(
                     "receipts must have a sum for each held branch, and for no other: report a veto if one is unknown.");
         }
-        return report;
     }
 
     /** A participant may name another's branch only as part of its own call. A held branch may stem from an earlier one. */

@@ -1,11 +1,13 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.runtime.UncountedBranches;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.ReportedCalls;
 import dev.concordat.coordinator.web.problem.Problem;
@@ -37,7 +39,7 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Serves the two requests that a service sends for each call of a plain REST caller. The service relays the details of the
+ * Serves the requests that a service sends for the calls of a plain REST caller. The service relays the details of the
  * problems, so they are written for that caller.
  */
 @RestController
@@ -48,16 +50,19 @@ final class TicketController {
     private final Coordinator coordinator;
     private final Identifiers identifiers;
     private final BranchRequestConverter branchConverter;
+    private final UncountedBranches uncounted;
     private final InstantSource clock;
 
     TicketController(
             Coordinator coordinator,
             Identifiers identifiers,
             BranchRequestConverter branchConverter,
+            UncountedBranches uncounted,
             InstantSource clock) {
         this.coordinator = coordinator;
         this.identifiers = identifiers;
         this.branchConverter = branchConverter;
+        this.uncounted = uncounted;
         this.clock = clock;
     }
 
@@ -94,6 +99,7 @@ final class TicketController {
                     + " the transaction, and gets 409.")
     @ApiResponse(responseCode = "204", description = "the call is counted, durably")
     void report(@PathVariable String id, @RequestBody CallReport body, HttpServletRequest http) {
+        TicketBodyReaders.requireCountable(body);
         TransactionId transaction = identifiers.transaction(id);
         ParticipantName participant = new ParticipantName(body.participant());
         Requesters.participant(http, participant);
@@ -111,8 +117,30 @@ final class TicketController {
                 body.veto())));
         AbortReason reason = ViewMapper.reasonOf(reported);
         if (!(reported instanceof Active)) {
-            throw reason == null ? decided(reported) : AbortProblems.forCalls(reported, reason);
+            throw reason == null ? decided(reported) : AbortProblems.forCalls(reported, reason, null);
         }
+    }
+
+    @PostMapping("/uncounted")
+    @AllowedTo(Role.PARTICIPANT)
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    @Operation(
+            operationId = "reportUncounted",
+            summary = "Report the branches that a failed call with a ticket has left",
+            description =
+                    "Sent by a service, not by its caller. Once the transaction is decided, those that the decision"
+                            + " does not list get an abort order. It changes no outcome, and may be repeated or omitted."
+                            + " It ignores receipts and veto.")
+    @ApiResponse(responseCode = "204", description = "received, but not stored durably")
+    void reportUncounted(@PathVariable String id, @RequestBody CallReport body, HttpServletRequest http) {
+        TransactionId transaction = identifiers.transaction(id);
+        Requesters.participant(http, new ParticipantName(body.participant()));
+        CoordinatorState state = coordinator.read();
+        // The decision may overtake this request, and discards the ticket.
+        if (!(state.table().find(transaction) instanceof Decided)) {
+            requireTicket(state, transaction, body.ticket());
+        }
+        uncounted.add(transaction, branchConverter.convert(body.branches()));
     }
 
     private static Active requireTicket(CoordinatorState state, TransactionId id, String ticket) {
@@ -145,6 +173,6 @@ final class TicketController {
                 : AbortProblems.problem(
                         transaction,
                         reason,
-                        "The transaction is aborted (" + reason.wireName() + "). " + AbortProblems.CALLS_ROLLED_BACK);
+                        "The transaction is aborted (" + reason.wireName() + "). " + AbortProblems.CALLS_DISCARDED);
     }
 }

@@ -201,8 +201,11 @@ final class TransactionController {
                 ? deliveryWatch.watch(transaction, () -> coordinator.beginCommit(commitSpec, requester, sharedVotes))
                 : coordinator.beginCommit(commitSpec, requester, sharedVotes);
         Function<GlobalTransaction, Object> view = MinimalView.isPreferred(http) ? MinimalView::of : viewMapper::of;
-        return pending.map(reply -> view.apply(
-                committedOrThrow(reply, request.calls() == null ? AbortProblems::of : AbortProblems::forCalls)));
+        return pending.map(reply -> view.apply(committedOrThrow(
+                reply,
+                request.calls() == null
+                        ? AbortProblems::of
+                        : (aborted, reason) -> AbortProblems.forCalls(aborted, reason, request.calls()))));
     }
 
     static Map<BranchId, Long> parseReceipts(@Nullable String receipts) {
@@ -238,7 +241,9 @@ final class TransactionController {
     @Operation(
             operationId = "abort",
             summary = "Decide to abort",
-            description = "Durable even for an unknown id: a later commit of that id is rejected.")
+            description =
+                    "Durable even for an unknown id: a later commit of that id is rejected. It cannot undo a call that"
+                            + " did not participate, such as one to a service without the starter.")
     @ApiResponse(responseCode = "200", description = "decided to abort, durably")
     TransactionView abort(
             @PathVariable String id,

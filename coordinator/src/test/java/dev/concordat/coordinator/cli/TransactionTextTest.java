@@ -6,6 +6,7 @@ import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.CallCount;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +60,27 @@ class TransactionTextTest {
                 .contains("Only if bank-b will never come back")
                 .endsWith(" resolve " + ID + " b --outcome=aborted '--reason=SAY WHAT YOU SAW'"
                         + " --coordinator=http://n1:8700,http://n2:8700\n");
+    }
+
+    @Test
+    void missingCallAsksForACheckOfTheData() {
+        TimelineEvent decided =
+                new TimelineEvent(CREATED, "abort-decided", "vote-refused: " + CallCount.mismatch(2, 1));
+        TransactionView view = new TransactionView(
+                ID,
+                null,
+                "aborted",
+                "abort",
+                "vote-refused",
+                CREATED,
+                null,
+                CREATED,
+                CREATED,
+                List.of(),
+                List.of(decided),
+                null);
+
+        assertThat(text(view)).contains("Check the data").doesNotContain("Nothing", "none of its work");
     }
 
     @Test

@@ -17,6 +17,7 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
 import java.net.URI;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.ClassPathResource;
 import org.webjars.WebJarVersionLocator;
@@ -235,6 +237,49 @@ class ConsoleTest {
             assertThat(page.locator(".tiles")).containsText(logged + 1 + " undecided");
         } finally {
             Stream.of(begun, unlogged).forEach(id -> call("POST", "/v1/transactions/" + id + "/abort", "{}"));
+        }
+    }
+
+    @Test
+    void wrongCountIsAWarningWithBothNumbers() {
+        RunningNode.Response begun = call("POST", "/v1/transactions", "{}");
+        String path = "/transactions/" + begun.text("transaction");
+        String ticket = TicketContext.parse(begun.text("context")).ticket();
+        call(
+                "POST",
+                "/v1" + path + "/calls",
+                "{\"ticket\":\"" + ticket + "\",\"call\":\"c1\",\"participant\":\"shop\"}");
+        try (View view = browser.open(VIEWER, device("desk"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console" + path);
+            assertThat(page.locator(".facts")).containsText("1 reported");
+
+            call("POST", "/v1" + path + "/commit", "{\"calls\":2}");
+            page.reload();
+
+            assertThat(page.locator(".matter.warning")).containsText("lacks the starter");
+            assertThat(page.locator(".facts")).containsText("1 reported, 2 expected");
+            assertThat(page.locator(".matter.calm")).hasCount(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12:00:56, calm", "12:00:00, alarm"})
+    void overviewRaisesTheAlarmOnlyForATransactionThatIsOpenForLong(String began, String tone) {
+        try (View view = browser.open(OPERATOR, device("desk"))) {
+            Page page = view.page();
+            stubResponse(page, "**/console/live", "text/event-stream", """
+                    event: stuck
+                    data: {"transactions":0,"debtors":[],"inquired":{"transactions":1,"items":[{"createdAt":"2026-03-01T%sZ"}]}}
+
+                    event: pulse
+                    data: {"at":"2026-03-01T12:01:00Z","node":"n1","leader":"n1","active":1,"committing":0,"aborting":0,\
+                    "second":{"at":"2026-03-01T12:01:00Z","commits":0,"aborts":0}}
+
+                    """.formatted(began));
+            page.navigate(node.base() + "/console");
+
+            assertThat(page.locator(".verdict." + tone)).containsText("1 transaction is waiting for a decision");
         }
     }
 

@@ -133,6 +133,12 @@ class FullNodeTest {
         assertThat(send("POST /v1/transactions/{id}/ticket", "{" + field + "}", begun)
                         .status())
                 .isEqualTo(200);
+        assertThat(send(
+                                "POST /v1/transactions/{id}/uncounted",
+                                "{" + field + ",\"call\":\"c1\",\"participant\":\"hotel\"}",
+                                begun)
+                        .status())
+                .isEqualTo(204);
         assertRejected(
                 "POST /v1/transactions/{id}/calls", "{" + field + ",\"call\":\"c1\",\"participant\":\"hotel\"}", begun);
     }

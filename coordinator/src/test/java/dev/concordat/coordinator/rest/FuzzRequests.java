@@ -47,6 +47,10 @@ final class FuzzRequests {
             new Operation("GET", "/v1/transactions/{id}", null),
             new Operation("GET", "/v1/transactions/{id}/unlisted", null),
             new Operation("POST", "/v1/transactions/{id}/branches", BRANCH),
+            new Operation(
+                    "POST",
+                    "/v1/transactions/{id}/uncounted",
+                    "{" + TICKET + ",\"call\":\"1\",\"participant\":\"bank-a\",\"branches\":[" + BRANCH + "]}"),
             new Operation("POST", "/v1/transactions/{id}/ticket", "{" + TICKET + "}"),
             new Operation(
                     "POST",

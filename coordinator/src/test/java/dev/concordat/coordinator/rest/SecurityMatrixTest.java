@@ -39,6 +39,7 @@ class SecurityMatrixTest {
             Map.entry("list", "--v"),
             Map.entry("enlist", "cp-"),
             Map.entry("checkTicket", "-p-"),
+            Map.entry("reportUncounted", "-p-"),
             Map.entry("reportCall", "-p-"),
             Map.entry("commit", "c--"),
             Map.entry("commits", "c--"),

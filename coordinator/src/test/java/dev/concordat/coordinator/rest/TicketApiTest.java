@@ -2,6 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.fuzz.RawHttp;
 import dev.concordat.protocol.internal.TicketContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,7 @@ class TicketApiTest {
         String other = TicketContext.newTicket();
         String veto = "{'ticket':'" + other + "','call':'c1','participant':'bank','veto':'no'}";
 
-        assertThat(List.of(check(other), post("/calls", veto)))
+        assertThat(List.of(check(other), post("/calls", veto), post("/uncounted", veto)))
                 .map(RunningNode.Response::slug)
                 .containsOnly("invalid-ticket");
         assertThat(post("/commit", "{'calls':0}").text("status")).isEqualTo("committed");
@@ -122,8 +123,53 @@ class TicketApiTest {
         assertThat(aborted.slug()).isEqualTo("transaction-aborted");
         assertThat(aborted.text("detail"))
                 .startsWith("call-count: the commit expects 1 call, but the services have reported 0")
-                .contains("has committed on its own")
-                .doesNotContain("none of its work");
+                .contains("lacks the starter", "lacked the header", "cache", "has committed on its own");
+        assertThat(List.of(aborted, post("/commit", "{'calls':0}"), post("/commit", "{}"), check(context.ticket())))
+                .allSatisfy(response -> assertThat(response.text("detail"))
+                        .contains("its writes")
+                        .doesNotContainIgnoringCase("none of its", "rolled back", "repeat", "new transaction"));
+    }
+
+    @Test
+    void repeatIsAdvisedOnlyIfEveryCountedCallHasParticipated() {
+        report("c1", "'branches':[]");
+        post("/abort", "{}");
+
+        assertThat(post("/commit", "{'calls':1}").text("detail")).contains("rolled back", "repeat them");
+        assertThat(post("/commit", "{'calls':2}").text("detail"))
+                .contains("keeps its writes")
+                .doesNotContain("rolled back", "repeat");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "application/x-www-form-urlencoded",
+                "text/plain;charset=UTF-8",
+                "multipart/form-data; boundary=x",
+                "application/json; charset=ISO-8859-1",
+                "*/*",
+                "false",
+                ""
+            })
+    void emptyBodyMayHaveAnyMediaType(String type) throws IOException {
+        for (String body :
+                List.of("\r\n", "Content-Length: 0\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n0\r\n\r\n")) {
+            String rest = "Content-Type: " + type + "\r\n" + body;
+
+            assertThat(postRaw("/v1/transactions", rest).status()).as(body).isEqualTo(201);
+            assertThat(postRaw(path("/abort"), rest).status()).as(body).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"", "%22", "'"})
+    void idInQuotesIsRejectedWithTheCause(String quote) throws IOException {
+        RawHttp.Response response =
+                postRaw("/v1/transactions/" + quote + context.transaction() + quote + "/abort", "\r\n");
+
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains("quotes", "jq -r");
     }
 
     @Test
@@ -172,6 +218,11 @@ class TicketApiTest {
 
     private RunningNode.Response post(String request, String body) {
         return node.post(path(request), body.replace('\'', '"'));
+    }
+
+    private static RawHttp.Response postRaw(String path, String rest) throws IOException {
+        String request = "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + rest;
+        return new RawHttp(node.port()).exchange(request.getBytes(StandardCharsets.US_ASCII));
     }
 
     private String path(String request) {

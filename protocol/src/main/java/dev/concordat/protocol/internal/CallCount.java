@@ -17,16 +17,21 @@ public final class CallCount {
                     + " where n is the number of your calls with this transaction's context that succeeded. A call that you"
                     + " repeated counts once.";
 
+    /** The end of the text of an abort with fewer reported calls than expected, in every version. */
+    public static final String WRITES_REMAIN = "its writes remain";
+
     private CallCount() {}
 
-    /** Returns the text of the abort of a commit that expects another number of calls than the services have reported. */
+    /** Returns the text of the abort for a wrong count. The console reads both numbers from its first sentence. */
     public static String mismatch(int expected, int reported) {
         return MISMATCH_PREFIX + "the commit expects " + expected + (expected == 1 ? " call" : " calls")
                 + ", but the services have reported " + reported + ". "
                 + (reported > expected
                         ? "A call was repeated, or succeeded without being counted, for example after a timeout"
-                        : "A call has failed, has not ended, or lacked the header " + TransactionHeader.NAME
-                                + ". A call without the header has committed on its own, and its writes remain");
+                        : "A call has failed or has not ended, or did not participate: its service lacks the starter, it"
+                                + " lacked the header " + TransactionHeader.NAME
+                                + ", or a cache responded. A call without the"
+                                + " starter or the header has committed on its own, and " + WRITES_REMAIN);
     }
 
     /** Returns the detail of the response to a repeated commit with another count. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The body of {@code POST /v1/transactions/{id}/calls}, which a service sends before it responds to a call with a ticket.
+ * {@code /uncounted} takes it too, without receipts or a veto, for the branches that a failed call has left.
  *
  * @param call the random branch id that the service gave to this execution
  * @param participant the service that received the call

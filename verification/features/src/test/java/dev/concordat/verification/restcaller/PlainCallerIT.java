@@ -43,7 +43,7 @@ class PlainCallerIT {
     private static String otherShop;
     private static String stock;
 
-    /** An instance of the stock service that has secrets, but not the setting. */
+    /** An instance of the stock service that has secrets, but not the setting. It sends no inquiries. */
     private static String closedStock;
 
     private final PlainCaller caller = PlainCaller.begin(SharedServers.shared().coordinator());
@@ -66,6 +66,10 @@ class PlainCallerIT {
     @AfterEach
     void everyBranchEnds() {
         caller.decide("abort", "");
+        awaitNoOpenBranch();
+    }
+
+    private static void awaitNoOpenBranch() {
         String open = "select pid::text from pg_stat_activity where datname like 'rest\\_%' and state like 'idle in%'"
                 + " union select gid from pg_prepared_xacts where database like 'rest\\_%'";
         await().atMost(LIMIT).untilAsserted(() -> assertThat(SharedServers.query(SHOP_DATA, open))
@@ -144,6 +148,31 @@ class PlainCallerIT {
 
         assertThat(caller.commit(1).status()).isEqualTo(200);
 
+        awaitEntries(1, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void decisionReleasesTheNestedWorkOfAFailedCallWithoutAnInquiry(boolean commits) {
+        if (commits) {
+            caller.call(otherShop + add);
+        }
+        assertThat(caller.call(shop + add + "?fail=true&next=" + closedStock).status())
+                .isEqualTo(422);
+
+        Response decided = commits ? caller.commit(1) : caller.decide("abort", "");
+
+        assertThat(decided.status()).isEqualTo(200);
+        awaitNoOpenBranch();
+        assertEntries(commits ? 1 : 0, 0);
+    }
+
+    @Test
+    void contextThatIsStillAJsonStringJoins() {
+        String quoted = '"' + caller.context().replace("\"", "\\\"") + '"';
+
+        assertThat(caller.withContext(quoted).call(shop + add).status()).isEqualTo(200);
+        assertThat(caller.commit(1).status()).isEqualTo(200);
         awaitEntries(1, 0);
     }
 
@@ -288,6 +317,7 @@ class PlainCallerIT {
         settings.put("concordat.propagation.secrets", "0123456789abcdef0123456789abcdef");
         if (!acceptsTickets) {
             settings.put("concordat.propagation.accept-tickets", "false");
+            settings.put("concordat.recovery.grace", "10m");
         }
         SERVICES.add(Applications.start(settings, EntryService.class));
         return "http://127.0.0.1:" + port;

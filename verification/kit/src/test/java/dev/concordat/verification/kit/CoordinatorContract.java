@@ -444,6 +444,24 @@ abstract class CoordinatorContract {
         assertThat(vetoed.text("detail")).contains("no funds");
     }
 
+    @Test
+    void uncountedBranchesAreAbortedWhetherReportedBeforeOrAfterTheCommit() {
+        TicketContext context = beginWithTicket();
+
+        assertThat(reportUncounted(context, "c1.1").status()).isEqualTo(204);
+        assertThat(sendFor(context, "/commit", Map.of("calls", 0)).text("status"))
+                .isEqualTo("committed");
+        execute(context.transaction().value(), "c1.1", "abort", "done");
+        assertThat(reportUncounted(context, "c2.1").status()).isEqualTo(204);
+        execute(context.transaction().value(), "c2.1", "abort", "done");
+    }
+
+    private Reply reportUncounted(TicketContext context, String branch) {
+        BranchRequest held = new BranchRequest(branch, participant, null, null, "i-1");
+        return sendFor(
+                context, "/uncounted", new CallReport(context.ticket(), "c1", participant, List.of(held), null, null));
+    }
+
     private TicketContext beginWithTicket() {
         return TicketContext.parse(send("POST", "/v1/transactions", Map.of()).text("context"));
     }
@@ -490,6 +508,10 @@ abstract class CoordinatorContract {
     }
 
     private JsonValue execute(String branch, String action, String result) {
+        return execute(id, branch, action, result);
+    }
+
+    private JsonValue execute(String transaction, String branch, String action, String result) {
         JsonValue order = await().pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> poll(Duration.ofSeconds(5), null, null).path("order"), found -> found.hasNonNull("id"));
@@ -501,7 +523,7 @@ abstract class CoordinatorContract {
         poll(
                 null,
                 order.path("id").asString(""),
-                List.of(new BranchResult(id, branch, result, result.equals("refused") ? "a cause" : null)));
+                List.of(new BranchResult(transaction, branch, result, result.equals("refused") ? "a cause" : null)));
         return order;
     }
 

@@ -95,6 +95,20 @@ final class Dispatcher {
         }
     }
 
+    /** Starts to send one abort order to each branch that only a failed call has reported, if the transaction is decided. */
+    void abortUncounted(Transaction transaction) {
+        for (Branch branch : transaction.takeUncounted()) {
+            threads.execute(() -> {
+                try {
+                    faults.awaitRelease();
+                    attempt(transaction.id(), branch, Decision.ABORT);
+                } catch (InterruptedException closing) {
+                    Thread.currentThread().interrupt();
+                }
+            });
+        }
+    }
+
     private BranchResult attempt(TransactionId id, Branch branch, Decision decision) throws InterruptedException {
         return isStub(branch)
                 ? new BranchResult(id.value(), branch.id(), "done", null)

@@ -33,6 +33,7 @@ final class Tickets {
         router.add("POST", "/v1/transactions", this::begin);
         router.add("POST", "/v1/transactions/*/ticket", this::check);
         router.add("POST", "/v1/transactions/*/calls", this::report);
+        router.add("POST", "/v1/transactions/*/uncounted", this::reportUncounted);
     }
 
     private Response begin(Router.Request request) {
@@ -47,6 +48,7 @@ final class Tickets {
     private TicketView check(Router.Request request) {
         Transaction transaction =
                 find(request, request.body(TicketRequest.class).ticket());
+        requireActive(transaction);
         TransactionView view = transaction.view();
         Duration timeLeft = Duration.between(Instant.now(), Objects.requireNonNull(view.deadline()));
         return new TicketView(
@@ -63,6 +65,7 @@ final class Tickets {
     private Response report(Router.Request request) {
         CallReport report = request.body(CallReport.class);
         Transaction transaction = find(request, report.ticket());
+        requireActive(transaction);
         String veto = report.veto();
         try {
             List<Branch> branches = Transactions.branches(report.branches());
@@ -81,13 +84,17 @@ final class Tickets {
         return new Response(204, null);
     }
 
+    private Response reportUncounted(Router.Request request) {
+        CallReport call = request.body(CallReport.class);
+        transactions.addUncounted(find(request, call.ticket()), Transactions.branches(call.branches()));
+        return new Response(204, null);
+    }
+
     private Transaction find(Router.Request request, String ticket) {
-        Transaction transaction = transactions
+        return transactions
                 .find(TransactionId.parse(request.variable(1)))
                 .filter(found -> found.decision() != null || found.hasTicket(ticket))
                 .orElseThrow(() -> new Problem(403, "invalid-ticket", "No active transaction has this context."));
-        requireActive(transaction);
-        return transaction;
     }
 
     private static void requireActive(Transaction transaction) {

@@ -12,6 +12,7 @@ import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.CallCount;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ final class Transaction {
     private final Instant createdAt = Instant.now();
     private final Map<String, Branch> branches = new LinkedHashMap<>();
     private final Set<Branch> dispatched = new HashSet<>();
+    private final List<Branch> uncounted = new ArrayList<>();
     private final Kind kind;
     private @Nullable Decision decision;
     private @Nullable AbortReason reason;
@@ -129,6 +131,22 @@ final class Transaction {
             merge(listed);
             reported.add(call, receipts);
         }
+    }
+
+    synchronized void addUncounted(List<Branch> left) {
+        uncounted.addAll(left);
+    }
+
+    /** Removes the branches of failed calls once there is a decision, and returns those that it does not list. */
+    synchronized List<Branch> takeUncounted() {
+        if (decision == null) {
+            return List.of();
+        }
+        List<Branch> unlisted = uncounted.stream()
+                .filter(branch -> !branches.containsKey(branch.id()))
+                .toList();
+        uncounted.clear();
+        return unlisted;
     }
 
     /** Returns why a commit that expects this many calls must abort, if it must. Throws if the request decides nothing. */

@@ -128,6 +128,12 @@ public final class Transactions {
         return awaitPhaseTwo(transaction, COMMIT_WAIT);
     }
 
+    /** Adds the branches of a failed call, which get an abort order unless the decision lists them. */
+    void addUncounted(Transaction transaction, List<Branch> branches) {
+        transaction.addUncounted(branches);
+        dispatcher.abortUncounted(transaction);
+    }
+
     /** Aborts an undecided transaction with the reason {@code vote-refused}. */
     void refuse(Transaction transaction, String cause) {
         decide(transaction, () -> {
@@ -214,6 +220,7 @@ public final class Transactions {
         gate.lock();
         try {
             if (transaction.decide(findAbort)) {
+                dispatcher.abortUncounted(transaction);
                 dispatcher.deliver(transaction, Objects.requireNonNull(transaction.decision()));
             }
         } finally {

@@ -166,6 +166,11 @@ public final class CoordinatorTransport {
         var unused = threads.call(() -> send(method, path, null, budget));
     }
 
+    /** Posts on another thread, and ignores the result. */
+    void postInBackground(String path, String body, Duration budget) {
+        var unused = threads.call(() -> send("POST", path, body, budget));
+    }
+
     /** Posts once to each node on other threads, and ignores the results. */
     void broadcast(String path, String body, Duration timeout) {
         for (Endpoint node : nodeList.get()) {

@@ -23,6 +23,9 @@ public final class TicketClient {
 
     private static final Duration REPORT_BUDGET = Duration.ofSeconds(10);
 
+    /** After this time, the branches inquire anyway. */
+    private static final Duration UNCOUNTED_BUDGET = Duration.ofSeconds(3);
+
     private final Json json = Json.wire();
     private final CoordinatorTransport transport;
 
@@ -63,6 +66,11 @@ public final class TicketClient {
         return result instanceof RequestResult.Responded response && response.status() == NO_CONTENT
                 ? new Reply.Counted()
                 : failure(result);
+    }
+
+    /** Returns immediately. If the request is lost, or an older coordinator rejects it, inquiries end the branches. */
+    public void reportUncounted(TransactionId transaction, CallReport call) {
+        transport.postInBackground(DecisionClient.path(transaction, "uncounted"), json.write(call), UNCOUNTED_BUDGET);
     }
 
     private RequestResult post(TransactionId transaction, String request, Object body, Duration budget) {

@@ -75,6 +75,22 @@ public record CallResult(
                 .orElseGet(() -> new CallResult(branches, receipts, null));
     }
 
+    /** Returns the branches that may stay held or prepared if the call with this response is not counted. */
+    public static List<BranchRequest> leftBehind(OwningCluster cluster, Function<String, @Nullable String> headers) {
+        try {
+            return BranchesHeader.parse(Objects.requireNonNullElse(headers.apply(BranchesHeader.NAME), ""))
+                    .branches()
+                    .stream()
+                    .filter(entry -> entry.vote() != Vote.READ_ONLY && cluster.matches(entry.cluster()))
+                    .limit(Limits.MAX_BRANCHES)
+                    .map(CallResult::request)
+                    .toList();
+        } catch (IllegalArgumentException malformed) {
+            // Inquiries end the branches that cannot be named.
+            return List.of();
+        }
+    }
+
     private static Optional<String> findObstacle(Entry entry, Map<BranchId, Long> receipts, OwningCluster cluster) {
         if (entry.vote() == Vote.REFUSED) {
             return Optional.of(Objects.requireNonNullElse(entry.cause(), entry.participant() + " has refused"));

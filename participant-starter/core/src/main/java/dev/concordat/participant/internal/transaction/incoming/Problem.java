@@ -45,7 +45,7 @@ public record Problem(int status, String slug, String title, String detail) {
     /** Why a call is not accepted if no instance holds the work of earlier ones. */
     public static final String HOLDER_LOST =
             "the instance that held the local transaction of its earlier calls has stopped or rolled it back,"
-                    + " so abort the transaction and repeat its work in a new one";
+                    + " so abort the transaction";
 
     /** Returns the problem of a call that may succeed in a new transaction. */
     public static Problem notAccepting(String reason) {

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.branch.Holders;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
@@ -14,6 +15,7 @@ import dev.concordat.protocol.internal.CallReport;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TicketView;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -81,10 +83,12 @@ public final class TicketCall implements ResponseGate {
     /** Reports the first response. Without a confirmation nothing is withdrawn, because the report may have been logged. */
     @Override
     public Optional<Problem> beforeSend(int status, Function<String, @Nullable String> headers) {
-        CallResult result = reported.getAndSet(true)
-                ? null
-                : CallResult.of(call, cluster, status, headers).orElse(null);
+        if (reported.getAndSet(true)) {
+            return Optional.empty();
+        }
+        CallResult result = CallResult.of(call, cluster, status, headers).orElse(null);
         if (result == null) {
+            reportUncounted(headers);
             return Optional.empty();
         }
         TicketClient.Reply reply = client.report(
@@ -99,8 +103,19 @@ public final class TicketCall implements ResponseGate {
         if (reply instanceof TicketClient.Reply.Counted) {
             return Optional.empty();
         }
+        reportUncounted(headers);
         Problem problem = Problem.relayed(reply).orElseGet(() -> unconfirmed(reply));
         return status >= Problem.BAD_REQUEST ? Optional.empty() : Optional.of(problem);
+    }
+
+    /** Lets the decision release the call's branches, which would otherwise keep their locks until they inquire. */
+    private void reportUncounted(Function<String, @Nullable String> headers) {
+        List<BranchRequest> branches = CallResult.leftBehind(cluster, headers);
+        if (!branches.isEmpty()) {
+            client.reportUncounted(
+                    context.transaction(),
+                    new CallReport(context.ticket(), call.value(), participant.value(), branches, null, null));
+        }
     }
 
     private Problem unconfirmed(TicketClient.Reply reply) {
@@ -113,7 +128,6 @@ public final class TicketCall implements ResponseGate {
                 Problem.GATEWAY_TIMEOUT,
                 "outcome-unknown",
                 "The call is not confirmed",
-                "the call has run, but the coordinators did not confirm that it counts. Abort the transaction, and"
-                        + " repeat its calls in a new one");
+                "the call has run, but the coordinators did not confirm that it counts. Abort the transaction");
     }
 }

@@ -74,6 +74,18 @@ class CallResultTest {
         assertThat(result(200, Map.of()).orElseThrow().veto()).contains("no branch list");
     }
 
+    @Test
+    void failureLeavesTheWritingBranchesOfItsClusterBehind() {
+        String list = HELD + ", 'c1.1';participant=tax;vote=refused, 'c1.f';participant=tax;vote=read-only,"
+                + " 'c1.2';participant=tax;vote=prepared;cluster='b'";
+
+        assertThat(CallResult.leftBehind(
+                        OwningCluster.STANDARD, Map.of(BranchesHeader.NAME, list.replace('\'', '"'))::get))
+                .containsExactly(
+                        new BranchRequest("c0", "bank", null, null, "i-1"),
+                        new BranchRequest("c1.1", "tax", null, null));
+    }
+
     private static Optional<CallResult> result(int status, Map<String, String> headers) {
         return CallResult.of(
                 new BranchId("c1"),
