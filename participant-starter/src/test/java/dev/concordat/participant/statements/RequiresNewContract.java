@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.statements.StatementsService.Methods;
 import dev.concordat.protocol.PrepareMode;
@@ -46,7 +47,9 @@ abstract class RequiresNewContract {
     private static void configure(boolean singleTransaction, RequiresNew.@Nullable Mode mode) {
         BranchScope.current()
                 .orElseThrow()
-                .setPolicy(new ScopePolicy(false, false, singleTransaction, mode, Signatures.NONE), false);
+                .setPolicy(
+                        new ScopePolicy(false, false, singleTransaction, mode, Signatures.NONE, new UndoneCalls(false)),
+                        false);
     }
 
     private void addOutermostAndNested(String name) {

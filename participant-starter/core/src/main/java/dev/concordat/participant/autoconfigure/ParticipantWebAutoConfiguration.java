@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.adapter.servlet.RefusalFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalResolver;
 import dev.concordat.participant.internal.adapter.servlet.RequestOriginFilter;
 import dev.concordat.participant.internal.adapter.servlet.SnapshotVaryFilter;
+import dev.concordat.participant.internal.adapter.servlet.StatusCheckFilter;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
@@ -92,6 +93,15 @@ class ParticipantWebAutoConfiguration {
         return registration;
     }
 
+    /** Runs first and for error pages, because those can replace the status of a failed call. */
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatStatusCheckFilter")
+    FilterRegistrationBean<StatusCheckFilter> concordatStatusCheckFilter() {
+        FilterRegistrationBean<StatusCheckFilter> registration = new FirstRegistration<>(new StatusCheckFilter());
+        registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
+        return registration;
+    }
+
     /** Runs inside the branch context filter, so that the response to a refusal gets the branch list header. */
     @Bean
     @ConditionalOnMissingBean(name = "concordatRefusalFilter")
@@ -124,7 +134,7 @@ class ParticipantWebAutoConfiguration {
     private static <T extends Filter> FilterRegistrationBean<T> registration(T filter, int order) {
         FilterRegistrationBean<T> registration = new FilterRegistrationBean<>(filter);
         registration.setOrder(order);
-        registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+        registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.FORWARD, DispatcherType.ASYNC);
         return registration;
     }
 

@@ -3,8 +3,10 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
+import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.util.List;
@@ -48,7 +50,8 @@ class StrictModeConfiguration {
                 isAuto(environment, strict ? "auto" : "limited"),
                 SingleTransactionProperties.isSet(environment),
                 RequiresNewProperties.read(environment).requiresNew(),
-                signatures);
+                signatures,
+                new UndoneCalls(UndoneCallProperties.isSet(environment)));
     }
 
     private static boolean isAuto(Environment environment, String byDefault) {

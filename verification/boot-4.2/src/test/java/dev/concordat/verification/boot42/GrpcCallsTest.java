@@ -15,6 +15,7 @@ import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
@@ -228,6 +229,26 @@ class GrpcCallsTest {
         call(below(participant(), OuterInterceptor.REPEATS), "");
 
         assertAborts("lost-call");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInterceptorThatHidesAnUndoneWriteAborts(boolean outer) throws IOException {
+        BranchScope.current()
+                .orElseThrow()
+                .setPolicy(new ScopePolicy(false, false, false, null, Signatures.NONE, new UndoneCalls(true)), false);
+        Channel failing = serve(participant("i-0", "i-0"), (request, response) -> {
+            write(request, response);
+            throw new IllegalStateException("planned");
+        });
+
+        call(
+                outer
+                        ? ClientInterceptors.intercept(below(failing), OuterInterceptor.HIDES_ERROR)
+                        : below(failing, OuterInterceptor.HIDES_ERROR),
+                "");
+
+        assertAborts("undone-call");
     }
 
     @Test

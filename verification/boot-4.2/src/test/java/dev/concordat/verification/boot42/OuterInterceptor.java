@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ enum OuterInterceptor implements ClientInterceptor {
     FORWARDS,
     REPLACES_STATUS,
     DROPS_MESSAGE,
+    HIDES_ERROR,
     REPEATS;
 
     @Override
@@ -28,12 +30,12 @@ enum OuterInterceptor implements ClientInterceptor {
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
-                super.start(change(listener), headers);
+                super.start(change(listener, method), headers);
             }
         };
     }
 
-    private <R> ClientCall.Listener<R> change(ClientCall.Listener<R> listener) {
+    private <R> ClientCall.Listener<R> change(ClientCall.Listener<R> listener, MethodDescriptor<?, R> method) {
         return new SimpleForwardingClientCallListener<>(listener) {
             @Override
             public void onMessage(R message) {
@@ -44,6 +46,11 @@ enum OuterInterceptor implements ClientInterceptor {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
+                if (OuterInterceptor.this == HIDES_ERROR && !status.isOk()) {
+                    listener.onMessage(method.parseResponse(InputStream.nullInputStream()));
+                    listener.onClose(Status.OK, new Metadata());
+                    return;
+                }
                 listener.onClose(OuterInterceptor.this == REPLACES_STATUS ? Status.INTERNAL : status, trailers);
             }
         };

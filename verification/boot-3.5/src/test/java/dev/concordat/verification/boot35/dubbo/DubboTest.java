@@ -207,6 +207,15 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    void anUndoneCallThatAFilterTurnsIntoAResultAborts(String protocol) {
+        Stock remote = shop.refer(stock.url(protocol));
+
+        assertAborts(
+                "undone-call", DEFAULTS, () -> assertThat(remote.add("hidden")).isEqualTo("code 17"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
     void aFailedFutureIsUndoneAlone(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
 

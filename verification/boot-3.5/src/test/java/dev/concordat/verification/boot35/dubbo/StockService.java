@@ -63,7 +63,7 @@ public class StockService implements Stock {
                 }));
             }
             case "refused" -> jdbc.sql("commit").update();
-            case "thrown" -> {
+            case "thrown", "hidden" -> {
                 insert(request);
                 throw new IllegalStateException("planned");
             }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.dubbo;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
+import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
 import dev.concordat.participant.internal.transaction.outgoing.HolderSearch;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
 import java.util.List;
@@ -226,8 +227,12 @@ final class DubboAttempts {
         } else if (rejected != null) {
             rejected.onNoResponse("it did not reach the instance that holds the snapshot");
         }
-        if (failure != null) {
-            opened.forEach(call -> call.onDiscarded(describe(failure)));
+        ApplicationCall whole = new ApplicationCall();
+        opened.forEach(whole::add);
+        if (failure == null) {
+            whole.onSuccess();
+        } else {
+            whole.discard(describe(failure));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.adapter.grpc;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
+import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
 import dev.concordat.participant.internal.transaction.outgoing.LenientCall;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
 import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
@@ -125,6 +126,11 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
                         .getCode()
                         .name());
             }
+        }
+        if (status.isOk()) {
+            ApplicationCall whole = new ApplicationCall();
+            forEach(whole::add);
+            whole.onSuccess();
         }
         return Optional.ofNullable(refusal);
     }

@@ -60,6 +60,8 @@ final class GrpcStubResult<R> extends SimpleForwardingClientCallListener<R> {
             String problem = "an interceptor returned " + status.getCode() + " with " + messages + " responses";
             failure = problem;
             whole.discard(problem);
+        } else {
+            whole.onSuccess();
         }
         super.onClose(status, trailers);
     }

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
+import dev.concordat.participant.internal.transaction.incoming.StatusCheck;
 import dev.concordat.participant.internal.transaction.incoming.TicketCall;
 import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
 import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
@@ -17,10 +18,14 @@ import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TlsSource;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletRequestWrapper;
+import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -29,7 +34,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionException;
 import org.springframework.web.context.request.async.WebAsyncUtils;
-import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.util.DisconnectedClientHelper;
 import org.springframework.web.util.WebUtils;
 
@@ -37,9 +41,15 @@ import org.springframework.web.util.WebUtils;
  * Opens a branch context for a request that belongs to a global transaction, and adds the branch list to the response.
  * A request with the read-only marker gets a context that rejects writes.
  */
-public final class BranchContextFilter extends OncePerRequestFilter {
+public final class BranchContextFilter implements Filter {
 
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+
+    /** The request attribute that keeps a forward from opening its request again. */
+    private static final String OPENED = BranchContextFilter.class.getName() + ".opened";
+
+    /** The request attribute that is set while a dispatch is inside this filter. */
+    private static final String RUNNING = BranchContextFilter.class.getName() + ".running";
 
     private final IncomingCalls calls;
     private final @Nullable TicketCalls tickets;
@@ -58,11 +68,6 @@ public final class BranchContextFilter extends OncePerRequestFilter {
                 new RequestForwarder(calls.instance(), calls.holderLocator(), calls.signatures(), forwardingTls);
     }
 
-    @Override
-    protected boolean shouldNotFilter(HttpServletRequest request) {
-        return !isInTransaction(request) || isGrpc(request);
-    }
-
     /** A gRPC servlet's calls get their scope from the gRPC interceptor, and their responses must not be buffered. */
     private static boolean isGrpc(HttpServletRequest request) {
         String type = String.valueOf(request.getContentType());
@@ -76,21 +81,36 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     }
 
     @Override
-    protected boolean shouldNotFilterAsyncDispatch() {
-        return false;
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws ServletException, IOException {
+        if (request instanceof HttpServletRequest http && isInTransaction(http) && !isGrpc(http)) {
+            dispatch(http, (HttpServletResponse) response, chain);
+        } else {
+            chain.doFilter(request, response);
+        }
     }
 
-    @Override
-    protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+    /** The first dispatch that arrives here opens the call. It is a forward if an earlier filter has rewritten the URL. */
+    private void dispatch(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         BranchesResponse wrapped = WebUtils.getNativeResponse(response, BranchesResponse.class);
-        if (wrapped != null) {
+        boolean errorPage = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI) != null;
+        boolean forward = request.getDispatcherType() == DispatcherType.FORWARD;
+        if (wrapped != null && request.getAttribute(RUNNING) != null) {
+            chain.doFilter(request, response);
+            if (forward && !request.isAsyncStarted()) {
+                wrapped.markForwardEnded();
+            }
+        } else if (errorPage || (forward && wrapped == null && request.getAttribute(OPENED) != null)) {
+            chain.doFilter(request, response);
+        } else if (wrapped != null) {
             run(request, wrapped, response, chain);
-            return;
-        }
-        BranchesRequest opened = open(request, response);
-        if (opened != null) {
-            run(opened, opened.response(), opened.response(), chain);
+        } else {
+            request.setAttribute(OPENED, true);
+            BranchesRequest opened = open(request, response);
+            if (opened != null) {
+                run(opened, opened.response(), opened.response(), chain);
+            }
         }
     }
 
@@ -123,7 +143,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             }
             TransactionHeader header = calls.accept(value);
             CallParameters parameters = CallParameters.parse(value).forRequest(request.getMethod());
-            return open(request, response, header, parameters, ResponseGate.OPEN);
+            return open(request, response, header, parameters, null);
         } catch (CallRejectedException e) {
             if (e.hasBranchList()) {
                 e.problem().rejectionHeaders().forEach(response::setHeader);
@@ -138,8 +158,10 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             HttpServletResponse response,
             TransactionHeader header,
             CallParameters parameters,
-            ResponseGate gate)
+            @Nullable TicketCall ticket)
             throws IOException, CallRejectedException {
+        StatusCheck gate = new StatusCheck(header, ticket, request.getRequestURI(), calls.undoneCalls());
+        request.setAttribute(StatusCheckFilter.ATTRIBUTE, gate);
         if (forwarder.forwardOrReject(request, response, header, parameters, gate)) {
             return null;
         }
@@ -147,8 +169,11 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         if (isOnUnverifiedRoute(request)) {
             call.markRouteUnverified();
         }
-        if (request instanceof TicketlessRequest || Signatures.isSigned(request.getHeader(TransactionHeader.NAME))) {
+        if (ticket != null || Signatures.isSigned(request.getHeader(TransactionHeader.NAME))) {
             call.markSignedFor(request.getServerName());
+        }
+        if (ticket != null) {
+            call.markPlainCaller();
         }
         if (SAFE_METHODS.contains(request.getMethod())) {
             call.markSafe();
@@ -177,6 +202,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             throws ServletException, IOException {
         BranchScope.Binding binding = response.scope().bind();
         boolean returned = false;
+        request.setAttribute(RUNNING, true);
         try {
             WebAsyncUtils.getAsyncManager(request)
                     .registerCallableInterceptor(BranchContextFilter.class, new ScopedCallable(response.call()));
@@ -184,6 +210,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             returned = true;
         } finally {
             binding.close();
+            request.removeAttribute(RUNNING);
             if (request.isAsyncStarted()) {
                 response.call().markAsync();
             } else {

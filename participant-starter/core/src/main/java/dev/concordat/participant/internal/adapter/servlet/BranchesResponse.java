@@ -11,39 +11,76 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.http.HttpHeaders;
-import org.springframework.web.util.ContentCachingResponseWrapper;
+import org.springframework.web.util.WebUtils;
 
 /**
- * Buffers the response body until the branches are known, because their header must precede it. This includes streams
- * and server-sent events. Methods that send the response immediately (errors, redirects) write the header first.
- *
- * <p>The buffer is hidden from the chain of wrappers. Filters commonly reuse a {@link ContentCachingResponseWrapper}
- * that they find there and copy its body to the response, which would send the body before the header.
+ * Withholds the response until the handler has returned and the branches are known, because their header must precede the body.
+ * That includes streams, server-sent events, redirects and a success through {@code sendError}. Only an error through
+ * {@code sendError} ends the call immediately.
  */
 final class BranchesResponse extends HttpServletResponseWrapper {
 
-    private final ContentCachingResponseWrapper buffer;
+    private final BufferedResponse buffer;
     private final IncomingCall call;
     private final ResponseGate gate;
+    private volatile @Nullable DeferredSend deferred;
+    private volatile boolean forwardEnded;
 
-    BranchesResponse(HttpServletResponse response, IncomingCall call, ResponseGate gate) {
-        this(new ContentCachingResponseWrapper(response), call, gate);
+    private interface Send {
+        void run() throws IOException;
     }
 
-    private BranchesResponse(ContentCachingResponseWrapper buffer, IncomingCall call, ResponseGate gate) {
+    /** A call of {@code sendRedirect} or {@code sendError}. Until it runs, the response appears committed, as in a container. */
+    private record DeferredSend(int status, @Nullable String location, Send send) {}
+
+    BranchesResponse(HttpServletResponse response, IncomingCall call, ResponseGate gate) {
+        this(
+                new BufferedResponse(
+                        response, new ResponseBody(() -> call.scope().timeLeft().isZero())),
+                call,
+                gate);
+    }
+
+    private BranchesResponse(BufferedResponse buffer, IncomingCall call, ResponseGate gate) {
         super(buffer);
         this.buffer = buffer;
         this.call = call;
         this.gate = gate;
     }
 
+    /** Cancels a redirect or a success that has not left yet, so that an error can replace it. */
+    static void reopen(HttpServletResponse response) {
+        BranchesResponse own = WebUtils.getNativeResponse(response, BranchesResponse.class);
+        if (own != null && own.deferred != null) {
+            own.deferred = null;
+            own.buffer.discard();
+        }
+    }
+
+    void markForwardEnded() {
+        forwardEnded = true;
+    }
+
+    /**
+     * After a forward, Tomcat 11 unwraps the response and suspends its own, which would then ignore the headers and the body. If
+     * the chain of wrappers ends in another object, it closes this response's stream instead, like other containers.
+     */
     @Override
     public ServletResponse getResponse() {
-        return buffer.getResponse();
+        ServletResponse next = buffer.getResponse();
+        if (!forwardEnded) {
+            return next;
+        }
+        return (ServletResponse) Proxy.newProxyInstance(
+                HttpServletResponse.class.getClassLoader(),
+                new Class<?>[] {HttpServletResponse.class},
+                (proxy, method, arguments) -> AopUtils.invokeJoinpointUsingReflection(next, method, arguments));
     }
 
     @Override
@@ -65,32 +102,40 @@ final class BranchesResponse extends HttpServletResponseWrapper {
      * @param failed whether the request failed although the status does not show an error yet
      */
     void finish(boolean failed, @Nullable String problem) throws IOException {
-        if (failed) {
-            writeHeader(true, getStatus(), problem);
-            // Sending a partial body would commit a success status. The container must set the error status.
-            resetBuffer();
-            return;
+        int status = getStatus();
+        String location = getHeader(HttpHeaders.LOCATION);
+        DeferredSend pending = deferred;
+        deferred = null;
+        try {
+            if (failed) {
+                // Sending a partial body would commit a success status. The container must set the error status.
+                writeHeader(true, status, problem);
+                return;
+            }
+            if (!replaceIfRefused(status, location) && writeHeader(false, status, problem)) {
+                complete(pending);
+            }
+            buffer.send();
+        } finally {
+            buffer.discard();
         }
-        if (!replaceIfRefused(getStatus(), getHeader(HttpHeaders.LOCATION))
-                && writeHeader(false, getStatus(), problem)) {
-            copyContentLength();
-        }
-        buffer.copyBodyToResponse();
     }
 
-    /**
-     * Sets the length of a body that is not sent, as in a response to HEAD or a 304. The length of a body that is sent
-     * comes from the buffer.
-     */
-    private void copyContentLength() {
-        String length = getHeader(HttpHeaders.CONTENT_LENGTH);
-        if (length != null && buffer.getContentSize() == 0 && getStatus() != UnverifiedRoute.STATUS) {
-            getResponse().setContentLengthLong(Long.parseLong(length));
+    /** Runs the deferred send, unless its status must stay replaced. A replaced status needs the length of the real body. */
+    private void complete(@Nullable DeferredSend pending) throws IOException {
+        boolean replaced = getStatus() == UnverifiedRoute.STATUS;
+        if (pending != null || (replaced && buffer.isEmpty())) {
+            buffer.discard();
+        }
+        if (pending != null && !replaced) {
+            pending.send().run();
+        } else if (pending != null && pending.location() != null) {
+            setHeader(HttpHeaders.LOCATION, pending.location());
         }
     }
 
     boolean isEmptySuccess() {
-        return getStatus() == SC_OK && buffer.getContentSize() == 0;
+        return getStatus() == SC_OK && buffer.isEmpty();
     }
 
     /** Ends the call. Returns false if the gate has replaced its response with an error. */
@@ -164,54 +209,72 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     @Override
     public void sendError(int status) throws IOException {
-        writeHeader(true, status, null);
-        resetBuffer();
-        super.sendError(status);
+        sendStatus(status, () -> super.sendError(status));
     }
 
     @Override
     public void sendError(int status, String message) throws IOException {
-        writeHeader(true, status, null);
-        resetBuffer();
-        super.sendError(status, message);
+        sendStatus(status, () -> super.sendError(status, message));
     }
 
-    @Override
-    public void sendRedirect(String location) throws IOException {
-        if (prepareRedirect(location, SC_FOUND)) {
-            resetBuffer();
-            // Call this overload: outer wrappers, such as that of Spring's forwarded header filter, override only this
-            // one.
-            super.sendRedirect(location);
+    /** Spring uses {@code sendError} for every status that has a reason, such as 201. */
+    private void sendStatus(int status, Send send) throws IOException {
+        if (isCommitted()) {
+            return;
+        }
+        if (status < SC_BAD_REQUEST) {
+            defer(status, getHeader(HttpHeaders.LOCATION), send);
+        } else {
+            writeHeader(true, status, null);
+            buffer.discard();
+            send.run();
         }
     }
 
+    /** Calls the same overload, because outer wrappers, such as that of Spring's forwarded header filter, override only this one. */
     @Override
-    public void sendRedirect(String location, boolean clearBuffer) throws IOException {
+    public void sendRedirect(String location) {
+        defer(SC_FOUND, location, () -> super.sendRedirect(location));
+    }
+
+    @Override
+    public void sendRedirect(String location, boolean clearBuffer) {
         sendRedirect(location, SC_FOUND, clearBuffer);
     }
 
     @Override
-    public void sendRedirect(String location, int status) throws IOException {
+    public void sendRedirect(String location, int status) {
         sendRedirect(location, status, true);
     }
 
     @Override
-    public void sendRedirect(String location, int status, boolean clearBuffer) throws IOException {
-        if (prepareRedirect(location, status)) {
-            super.sendRedirect(location, status, clearBuffer);
-        }
+    public void sendRedirect(String location, int status, boolean clearBuffer) {
+        defer(status, location, () -> super.sendRedirect(location, status, clearBuffer));
     }
 
-    /** Writes the headers, and returns whether the container may send the redirect with its status. */
-    private boolean prepareRedirect(String location, int status) throws IOException {
-        if (replaceIfRefused(status, location) || !writeHeader(false, status, null)) {
-            return false;
+    private void defer(int status, @Nullable String location, Send send) {
+        if (isCommitted()) {
+            throw new IllegalStateException("Cannot redirect, because the response is already committed");
         }
-        if (getStatus() != UnverifiedRoute.STATUS) {
-            return true;
-        }
-        setHeader(HttpHeaders.LOCATION, location);
-        return false;
+        deferred = new DeferredSend(status, location, send);
+    }
+
+    @Override
+    public boolean isCommitted() {
+        return deferred != null || super.isCommitted();
+    }
+
+    @Override
+    public int getStatus() {
+        DeferredSend pending = deferred;
+        return pending == null ? super.getStatus() : pending.status();
+    }
+
+    @Override
+    public @Nullable String getHeader(String name) {
+        DeferredSend pending = deferred;
+        return pending != null && HttpHeaders.LOCATION.equalsIgnoreCase(name)
+                ? pending.location()
+                : super.getHeader(name);
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.servlet;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.internal.StructuredField;
 import dev.concordat.protocol.internal.TlsSource;
+import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -60,7 +61,13 @@ final class ForwardingClient {
     /** @throws IllegalArgumentException if the request cannot be reproduced */
     HttpRequest copyRequest(HttpServletRequest request, Context header, URI base) throws IOException {
         String query = request.getQueryString();
-        String path = request.getRequestURI().substring(request.getContextPath().length());
+        String uri = request.getRequestURI();
+        // The holder's filters must get the URL that a filter has rewritten here.
+        if (request.getAttribute(RequestDispatcher.FORWARD_REQUEST_URI) instanceof String original) {
+            uri = original;
+            query = (String) request.getAttribute(RequestDispatcher.FORWARD_QUERY_STRING);
+        }
+        String path = uri.substring(request.getContextPath().length());
         HttpRequest.Builder builder = HttpRequest.newBuilder(
                         URI.create(base + path + (query == null ? "" : "?" + query)))
                 .timeout(header.timeLeft().plus(CONNECT_TIMEOUT))

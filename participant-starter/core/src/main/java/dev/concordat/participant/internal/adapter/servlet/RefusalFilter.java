@@ -31,6 +31,7 @@ public final class RefusalFilter extends OncePerRequestFilter {
             chain.doFilter(request, response);
         } catch (ServletException | IOException | RuntimeException thrown) {
             Optional<RefusalResponse> refused = RefusalResponse.from(thrown);
+            refused.ifPresent(refusal -> BranchesResponse.reopen(response));
             if (refused.isEmpty() || response.isCommitted() || !respond(request, response, refused.get())) {
                 throw thrown;
             }

@@ -32,7 +32,11 @@ public final class RefusalResolver implements HandlerExceptionResolver, Ordered 
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception thrown) {
         ConnectionFailures.onHandlerException(thrown);
         Optional<RefusalResponse> refused = RefusalResponse.from(thrown);
-        if (!BranchContextFilter.isInTransaction(request) || refused.isEmpty() || response.isCommitted()) {
+        if (!BranchContextFilter.isInTransaction(request) || refused.isEmpty()) {
+            return null;
+        }
+        BranchesResponse.reopen(response);
+        if (response.isCommitted()) {
             return null;
         }
         log.warn(refused.get());

@@ -3,13 +3,16 @@ package dev.concordat.participant.internal.adapter.springweb;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.util.List;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.http.client.AbstractClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.util.FastByteArrayOutputStream;
 
 /**
@@ -22,6 +25,7 @@ final class DeferredRequest extends AbstractClientHttpRequest {
     private final HttpMethod method;
     private final NonRedirectingRequestFactory factories;
     private final FastByteArrayOutputStream body = new FastByteArrayOutputStream();
+    private List<ClientHttpRequestInterceptor> interceptors = List.of();
 
     DeferredRequest(URI uri, HttpMethod method, NonRedirectingRequestFactory factories) {
         this.uri = uri;
@@ -29,9 +33,15 @@ final class DeferredRequest extends AbstractClientHttpRequest {
         this.factories = factories;
     }
 
+    void interceptWith(ClientHttpRequestInterceptor interceptor) {
+        interceptors = List.of(interceptor);
+    }
+
     @Override
     protected ClientHttpResponse executeInternal(HttpHeaders headers) throws IOException {
-        return factories.execute(this);
+        return interceptors.isEmpty()
+                ? factories.execute(this)
+                : send(new InterceptingClientHttpRequestFactory(factories, interceptors));
     }
 
     ClientHttpResponse send(ClientHttpRequestFactory factory) throws IOException {

@@ -59,6 +59,7 @@ public final class RestClients {
         if (insert(chain, interceptor)) {
             template.setInterceptors(chain);
         }
+        InterceptorRestorer.addTo(template, interceptor);
     }
 
     public static RestClient instrument(RestClient client, BranchPropagationInterceptor interceptor) {
@@ -73,7 +74,7 @@ public final class RestClients {
      *
      * @return whether the chain changed
      */
-    private static boolean insert(List<ClientHttpRequestInterceptor> chain, BranchPropagationInterceptor interceptor) {
+    static boolean insert(List<ClientHttpRequestInterceptor> chain, BranchPropagationInterceptor interceptor) {
         int balancer = LoadBalancers.indexIn(chain);
         if (chain.contains(SERVICE_URL_RECORDER) || hasInterceptor(chain.subList(0, balancer))) {
             return false;
@@ -82,7 +83,7 @@ public final class RestClients {
         return true;
     }
 
-    private static boolean hasInterceptor(List<ClientHttpRequestInterceptor> chain) {
+    static boolean hasInterceptor(List<ClientHttpRequestInterceptor> chain) {
         return chain.stream().anyMatch(BranchPropagationInterceptor.class::isInstance);
     }
 }

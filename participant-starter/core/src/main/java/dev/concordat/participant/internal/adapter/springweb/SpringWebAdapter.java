@@ -43,7 +43,7 @@ public final class SpringWebAdapter {
                 ? earlier
                 : new ApplicationCall();
         ClientHttpResponse response = whole.watch(() -> followRedirects(whole, request, body, execution));
-        if (!whole.hasWork()) {
+        if (!whole.needsResult()) {
             return response;
         }
         request.getAttributes().put(CallFailures.ATTRIBUTE, whole);
@@ -60,7 +60,9 @@ public final class SpringWebAdapter {
             URI address = address(request, hop);
             BranchScope scope = BranchScope.current().orElse(null);
             String header = hop.getHeaders().getFirst(TransactionHeader.NAME);
-            Optional<OutgoingCall> opened = calls.open(scope, hop.getMethod().name(), address, header);
+            Optional<OutgoingCall> opened = InterceptorRestorer.isRestored(request) && calls.isUnlisted(address)
+                    ? calls.open(scope, address, header)
+                    : calls.open(scope, hop.getMethod().name(), address, header);
             if (hops > 0) {
                 InterceptorChain.rewindTo(facade, 1, execution);
             }

@@ -25,7 +25,7 @@ final class WatchedClientResponse extends ClientResponseWrapper {
     /** Reports the result of an exchange, and later of its body, to the call. */
     static Mono<ClientResponse> of(Mono<ClientResponse> exchange, ApplicationCall call) {
         return watch(exchange, call).map(response -> {
-            if (!call.hasWork()) {
+            if (!call.needsResult()) {
                 return response;
             }
             call.onStatus(response.statusCode().value());

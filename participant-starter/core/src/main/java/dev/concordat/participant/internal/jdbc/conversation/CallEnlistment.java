@@ -62,6 +62,7 @@ final class CallEnlistment implements HeldEnlistment {
     long drawReceipt() {
         long receipt = ThreadLocalRandom.current().nextLong();
         return mayHaveWritten
+                        && !scope.enlistments().areReceiptsWaived()
                         && scope.branches().local().recordReceipt(held.key().branch(), receipt)
                 ? receipt
                 : 0;

@@ -275,6 +275,9 @@ public final class HeldWork extends LocalBranch {
 
     /** Keeps the work in the held transaction, and returns whether it counts as a query. */
     private boolean keep() throws SQLException {
+        if (!appearsReadOnly) {
+            scope().enlistments().markWriting();
+        }
         try {
             boolean query = scope().branches().local().countsQueries() && appearsReadOnly && hasOnlyRead();
             held.commitWork(this);

@@ -32,6 +32,7 @@ public enum AbortCode {
     STREAMING_CALL,
     TLS_FAILURE,
     TOO_LARGE,
+    UNDONE_CALL,
     UNDONE_INNER_WORK,
     UNFINISHED_WORK,
     UNLISTED_HOST,

@@ -203,6 +203,15 @@ public final class BranchRegistry {
         return rollbackCause().isPresent() || rolledBackWork.awaitsRetry();
     }
 
+    /** Whether the context or its calls have done or attempted work, apart from its own successful work in held branches. */
+    public synchronized boolean hasAttemptedOtherWork() {
+        return hasFailed()
+                || localBranches.wasAnyRefused()
+                || !localBranches.prepared().isEmpty()
+                || calls.workCount() > 0
+                || calls.wasAnyUndone();
+    }
+
     /** Whether work or a call of this context has reached a held branch. */
     public synchronized boolean hasSeenHeldBranch() {
         return held.wasAnySeen();

@@ -37,6 +37,7 @@ public final class CallBranches {
     private boolean anyLost;
     private volatile boolean anyOpened;
     private volatile boolean anyFailed;
+    private volatile boolean anyUndone;
 
     /** Takes the registry's own parts, which it updates. */
     CallBranches(
@@ -72,6 +73,15 @@ public final class CallBranches {
     /** Whether a call has returned an error response. */
     public boolean hasAnyFailed() {
         return anyFailed;
+    }
+
+    /** Records that the callee of a failed call has undone work. */
+    public void markUndone() {
+        anyUndone = true;
+    }
+
+    boolean wasAnyUndone() {
+        return anyUndone;
     }
 
     /** Returns how often a successful response has reported work in a branch that this service holds. */

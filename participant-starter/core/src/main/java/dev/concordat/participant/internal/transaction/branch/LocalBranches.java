@@ -28,6 +28,7 @@ public final class LocalBranches {
     private final RolledBackWork rolledBackWork;
     private final AbortCauses causes;
     private final Set<BranchId> joined = new LinkedHashSet<>();
+    private boolean anyRefused;
     private int workCount;
     private int queryCount;
     private volatile boolean countsQueries;
@@ -81,6 +82,7 @@ public final class LocalBranches {
      */
     public void recordRefusedEnlistment() {
         synchronized (registry) {
+            anyRefused = true;
             workCount++;
         }
     }
@@ -309,6 +311,11 @@ public final class LocalBranches {
         synchronized (registry) {
             return registry.workCount() == queryCount;
         }
+    }
+
+    /** Whether a statement was refused enlistment. The caller holds the lock. */
+    boolean wasAnyRefused() {
+        return anyRefused;
     }
 
     /** The caller holds the lock. */

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class HeldEnlistments {
 
     private final Deque<HeldEnlistment> enlistments = new ArrayDeque<>();
+    private volatile boolean seemsToWrite;
+    private volatile boolean receiptsWaived;
 
     /** Records that the scope is enlisted in a held local transaction. */
     public synchronized void add(HeldEnlistment enlistment) {
@@ -26,6 +28,24 @@ public final class HeldEnlistments {
         return enlistments.stream()
                 .flatMap(enlistment -> enlistment.writableBranch().stream())
                 .toList();
+    }
+
+    /** Records work with a statement that is no plain query. */
+    public void markWriting() {
+        seemsToWrite = true;
+    }
+
+    /**
+     * Lets the scope's work commit although the initiator never learns of it, if it has only run queries. Returns whether that is
+     * so. The work is kept, because a query can write through a function.
+     */
+    public boolean tryWaiveReceipts() {
+        receiptsWaived = !seemsToWrite;
+        return receiptsWaived;
+    }
+
+    public boolean areReceiptsWaived() {
+        return receiptsWaived;
     }
 
     /** Ends all enlistments, prepares their transactions and returns the votes. For use by the initiator. */

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *     transaction are its {@link TransactionRules}
  * @param requiresNew what a local {@code REQUIRES_NEW} means; null if the service has not chosen
  * @param signatures signs the context of outgoing calls
+ * @param undoneCalls handles a success whose work the callee has undone
  */
 public record ScopePolicy(
         boolean strict,
         boolean joinsSubscriptions,
         boolean singleTransaction,
         RequiresNew.@Nullable Mode requiresNew,
-        Signatures signatures) {
+        Signatures signatures,
+        UndoneCalls undoneCalls) {
 
     public static final ScopePolicy DEFAULT = new ScopePolicy(false, false);
 
@@ -28,12 +30,12 @@ public record ScopePolicy(
 
     /** Creates the settings of a service without {@code concordat.participant.requires-new}. */
     public ScopePolicy(boolean strict, boolean joinsSubscriptions, boolean singleTransaction) {
-        this(strict, joinsSubscriptions, singleTransaction, null, Signatures.NONE);
+        this(strict, joinsSubscriptions, singleTransaction, null, Signatures.NONE, new UndoneCalls(false));
     }
 
     /** Returns the default settings with these signatures. */
     public static ScopePolicy signing(Signatures signatures) {
-        return new ScopePolicy(false, false, false, null, signatures);
+        return new ScopePolicy(false, false, false, null, signatures, new UndoneCalls(false));
     }
 
     /** Whether the current thread is in a scope of an application in strict mode. */

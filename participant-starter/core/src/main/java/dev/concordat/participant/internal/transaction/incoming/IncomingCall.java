@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
+import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -47,11 +48,13 @@ public final class IncomingCall {
     private final boolean compactAccepted;
     private volatile boolean routeUnverified;
     private volatile boolean safe;
+    private volatile boolean plainCaller;
     private volatile @Nullable String signedFor;
     private volatile @Nullable EarlierExecutions earlier;
     private boolean async;
     private boolean contextPropagated;
     private @Nullable BranchesHeader computedHeader;
+    private volatile CallDecision decision = CallDecision.KEPT;
 
     public IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported, boolean compactAccepted) {
         this.compactAccepted = compactAccepted;
@@ -73,12 +76,15 @@ public final class IncomingCall {
         scope.snapshot().ifPresent(snapshot -> fields.put(SnapshotHeader.ECHO, snapshot.echo()));
         if (!scope.isReadOnly()) {
             fields.put(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
+            scope.branches()
+                    .ownBranch()
+                    .ifPresent(call -> fields.put(CallDecision.HEADER, decision.format(scope.transaction(), call)));
         }
         scope.missedWork().firstRefusal().ifPresent(refusal -> fields.putAll(Problem.refusalHeader(refusal)));
         if (scope.rules().singleTransaction()) {
             fields.put(CallParameters.RULES_HEADER, CallParameters.SINGLE_TRANSACTION);
         }
-        boolean succeeded = !failed && status < MIN_ERROR_STATUS;
+        boolean succeeded = decision == CallDecision.KEPT && !failed && status < MIN_ERROR_STATUS;
         Map<BranchId, Long> receipts = succeeded ? scope.branches().receipts() : Map.of();
         if (!receipts.isEmpty()) {
             fields.put(
@@ -99,6 +105,11 @@ public final class IncomingCall {
     /** Records that the request's method is safe, such as GET, so that a client may repeat it. */
     public void markSafe() {
         safe = true;
+    }
+
+    /** Records that the caller has a ticket, so that the request after a redirect is a call with another id. */
+    public void markPlainCaller() {
+        plainCaller = true;
     }
 
     /** Records the host to which the caller has entrusted its signature or ticket. */
@@ -169,7 +180,19 @@ public final class IncomingCall {
     private synchronized boolean hasVotesToLose() {
         return computedHeader == null
                 && (scope.branches().rollbackCause().isPresent()
-                        || hasWork(scope.branches().sealAndReport()));
+                        || (hasWork(scope.branches().sealAndReport()) && !tryKeepUnreported()));
+    }
+
+    /** A plain REST caller does not count a redirect. That loses nothing if the call has only queried branches of earlier calls. */
+    private boolean tryKeepUnreported() {
+        BranchRegistry registry = scope.branches();
+        String call = registry.ownBranch().orElseThrow().value();
+        return plainCaller
+                && safe
+                && !registry.hasAttemptedOtherWork()
+                && registry.heldBranches().stream()
+                        .noneMatch(held -> String.valueOf(held.branch()).startsWith(call))
+                && scope.enlistments().tryWaiveReceipts();
     }
 
     /**
@@ -247,6 +270,10 @@ public final class IncomingCall {
     private BranchesHeader finishFailure() {
         BranchRegistry registry = scope.branches();
         registry.seal();
+        boolean worked = registry.hasAttemptedOtherWork()
+                || !scope.enlistments().writableBranches().isEmpty()
+                || scope.missedWork().firstRefusal().isPresent();
+        decision = worked ? CallDecision.UNDONE : CallDecision.FAILED;
         scope.extensions().forEach(ScopeExtension::beforeFailureResponse);
         scope.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
         // A step waits for its turn, because later steps may have run in other services.

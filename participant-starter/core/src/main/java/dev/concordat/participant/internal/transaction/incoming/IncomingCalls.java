@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeatures;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -84,6 +85,10 @@ public final class IncomingCalls {
 
     public Signatures signatures() {
         return policy.signatures();
+    }
+
+    public UndoneCalls undoneCalls() {
+        return policy.undoneCalls();
     }
 
     /** Verifies and parses the value of {@link TransactionHeader#NAME}. Every transport calls this first. */

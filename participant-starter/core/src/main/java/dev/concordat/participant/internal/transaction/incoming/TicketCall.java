@@ -80,6 +80,12 @@ public final class TicketCall implements ResponseGate {
                 new TransactionOrigin("a REST caller", Objects.requireNonNullElse(view.name(), "unnamed")));
     }
 
+    /** Aborts the transaction because of this uncounted call. Returns whether the coordinators have confirmed that it has ended. */
+    boolean tryAbort(String cause) {
+        CallReport veto = new CallReport(context.ticket(), call.value(), participant.value(), List.of(), "", cause);
+        return Problem.relayed(client.report(context.transaction(), veto)).isPresent();
+    }
+
     /** Reports the first response. Without a confirmation nothing is withdrawn, because the report may have been logged. */
     @Override
     public Optional<Problem> beforeSend(int status, Function<String, @Nullable String> headers) {

@@ -94,10 +94,32 @@ public final class ApplicationCall {
         return exchanges.stream().anyMatch(OutgoingCall::hasWork);
     }
 
+    /** Whether the result that the application receives can contradict what a callee has kept or undone. */
+    public boolean needsResult() {
+        return exchanges.stream().anyMatch(exchange -> exchange.hasWork() || exchange.isUndone());
+    }
+
     /** Records the status that the application receives. */
     public void onStatus(int status) {
         if (status >= FIRST_ERROR) {
             discard("status " + status);
+        } else {
+            onSuccess();
+        }
+    }
+
+    /** Records that the application receives a success. It hides an undone exchange unless a retry or other work explains it. */
+    public void onSuccess() {
+        OutgoingCall hidden = null;
+        for (OutgoingCall exchange : exchanges) {
+            if (exchange.isUndone()) {
+                hidden = exchange;
+            } else if (exchange.hasSucceeded()) {
+                hidden = null;
+            }
+        }
+        if (hidden != null && !hasWork()) {
+            hidden.onSuccessDelivered();
         }
     }
 

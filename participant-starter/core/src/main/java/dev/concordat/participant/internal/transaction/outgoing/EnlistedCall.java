@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
+import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
@@ -42,6 +43,8 @@ public final class EnlistedCall implements OutgoingCall {
     private volatile @Nullable String blockingMethod;
 
     private boolean ended;
+    private volatile boolean succeeded;
+    private volatile boolean undone;
 
     /** The branch list of a successful response that has work. */
     private @Nullable BranchesHeader work;
@@ -112,6 +115,13 @@ public final class EnlistedCall implements OutgoingCall {
                 && !isPresent(headers.apply(CallParameters.RULES_HEADER))) {
             calls.warnOfOlderCallee(CallTarget.of(address));
         }
+        if (CallDecision.parse(join(headers.apply(CallDecision.HEADER)), branch).orElse(null) == CallDecision.UNDONE) {
+            markUndone();
+        }
+        if (status < FIRST_ERROR) {
+            // Before the votes, so that the abort names this cause.
+            onSuccessDelivered();
+        }
         OutgoingCall.super.onResponse(status, headers);
         List<String> refusals = headers.apply(CallParameters.REFUSAL_HEADER);
         if (refusals != null && !refusals.isEmpty()) {
@@ -119,6 +129,11 @@ public final class EnlistedCall implements OutgoingCall {
                     .recordRefusal(callee() + " refused: "
                             + AbortHeader.parse(refusals.get(0)).cause());
         }
+    }
+
+    private void markUndone() {
+        undone = true;
+        scope.branches().calls().markUndone();
     }
 
     private static boolean isPresent(@Nullable List<String> values) {
@@ -138,11 +153,19 @@ public final class EnlistedCall implements OutgoingCall {
             BranchesHeader header = BranchesHeader.parse(join(values));
             scope.extensions().forEach(extension -> extension.afterCall(this::callee, header));
             BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
-            if (status < FIRST_ERROR) {
+            boolean listsWork = verified.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY);
+            // A refusal that arrives with a success aborts with any settings.
+            succeeded = status < FIRST_ERROR
+                    && (!undone || verified.branches().stream().anyMatch(entry -> entry.vote() == Vote.REFUSED));
+            if (succeeded) {
                 scope.branches().calls().recordResponse(branch, verified, ReceiptsHeader.parse(join(receipts), branch));
-                work = verified.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY) ? verified : null;
+                work = listsWork ? verified : null;
             } else {
                 scope.branches().calls().recordErrorResponse(branch, verified);
+                if (listsWork) {
+                    // The commit leaves that work out, even if the callee had kept it and a proxy set the error.
+                    markUndone();
+                }
             }
             header.branches().stream()
                     .filter(entry -> isCalleeBranch(entry.branch().value()))
@@ -243,6 +266,24 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public synchronized boolean hasWork() {
         return work != null;
+    }
+
+    @Override
+    public boolean hasSucceeded() {
+        return succeeded;
+    }
+
+    @Override
+    public boolean isUndone() {
+        return undone;
+    }
+
+    @Override
+    public void onSuccessDelivered() {
+        if (undone) {
+            scope.policy().undoneCalls().onSuccess(callee()).ifPresent(cause -> scope.branches()
+                    .setRollbackOnly(AbortCode.UNDONE_CALL, cause));
+        }
     }
 
     @Override

@@ -106,6 +106,19 @@ public sealed interface OutgoingCall extends CallAttempt
         return false;
     }
 
+    /** Whether the callee has responded with a success, and has kept the call. */
+    default boolean hasSucceeded() {
+        return false;
+    }
+
+    /** Whether the call has failed after work, which therefore does not commit. */
+    default boolean isUndone() {
+        return false;
+    }
+
+    /** Records that the application receives a success, which is wrong if the call {@linkplain #isUndone is undone}. */
+    default void onSuccessDelivered() {}
+
     /** Records that the application receives a failure although the response may have been a success. */
     default void onDiscarded(String problem) {}
 }

@@ -3,6 +3,11 @@ package dev.concordat.participant.internal.adapter.servlet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.coordinator.client.TestClients;
+import dev.concordat.participant.internal.transaction.branch.LocalWork;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -15,6 +20,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.ClusterIds;
 import dev.concordat.protocol.internal.TicketContext;
 import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URI;
@@ -69,6 +75,21 @@ class TicketFaultsTest {
     }
 
     @Test
+    void redirectOfAnUndoneCallIsWithheldUnlessTheAbortIsConfirmed() throws Exception {
+        FilterChain fails = (request, out) -> {
+            BranchScope.current().orElseThrow().branches().local().recordRollback(LocalWork.UNKNOWN);
+            throw new ServletException("planned");
+        };
+
+        assertThat(call(fails, VALID, LOST, problem(409, "transaction-aborted")).getStatus())
+                .isEqualTo(302);
+
+        MockHttpServletResponse unconfirmed = call(fails, VALID, new Response(200, "text/html", "a proxy's page"));
+        assertThat(unconfirmed.getStatus()).isEqualTo(409);
+        assertThat(unconfirmed.getContentAsString()).contains("undone-call");
+    }
+
+    @Test
     void handlerSeesAnOrdinaryContextInsteadOfTheTicket() throws Exception {
         FilterChain echo = (request, out) ->
                 out.getWriter().write(((HttpServletRequest) request).getHeader(TransactionHeader.NAME));
@@ -115,8 +136,16 @@ class TicketFaultsTest {
         request.addHeader(
                 TransactionHeader.NAME, new TicketContext(id, ClusterIds.STANDARD, TicketContext.newTicket()).format());
         MockHttpServletResponse response = new MockHttpServletResponse();
-        new BranchContextFilter(TestDefaults.incomingCalls(BANK, scope -> null, Withdrawal.NONE), tickets, null)
-                .doFilter(request, response, handler);
+        ScopePolicy policy = new ScopePolicy(false, false, false, null, Signatures.NONE, new UndoneCalls(true));
+        BranchContextFilter filter = new BranchContextFilter(
+                TestDefaults.incomingCalls(BANK, scope -> null, Withdrawal.NONE, policy), tickets, null);
+        new StatusCheckFilter().doFilter(request, response, (in, out) -> {
+            try {
+                filter.doFilter(in, out, handler);
+            } catch (ServletException failure) {
+                ((HttpServletResponse) out).sendRedirect("/sorry");
+            }
+        });
         return response;
     }
 }
