@@ -19,6 +19,7 @@ async function post(url: string, body: unknown, headers: Record<string, string> 
     method: 'POST',
     headers: { 'Content-Type': 'application/json', ...headers },
     body: JSON.stringify(body),
+    redirect: 'manual',
   })
   if (!response.ok) {
     const problem = (await response.json().catch(() => ({}))) as Partial<Problem>
@@ -32,15 +33,29 @@ async function request<Id extends keyof operations>(path: string, body: Input<Id
 }
 
 const { transaction, context } = await request<'begin'>('', { name: 'transfer', timeout: 'PT30S' })
-try {
+const counted = new Set<string>()
+
+// A success counts only if the service has kept the call for this transaction. A repeated value comes from a cache.
+async function call(url: string, body: unknown): Promise<void> {
   if (context === undefined) {
     throw new Error('The coordinators return no context. Upgrade all of them.')
   }
-  await post(to, { amount }, { 'Concordat-Transaction': context })
-  await post(from, { amount: `-${amount}` }, { 'Concordat-Transaction': context })
+  const decision = (await post(url, body, { 'Concordat-Transaction': context })).headers.get('Concordat-Call') ?? ''
+  if (/^(undone|failed)/.test(decision)) {
+    throw new Error(`The call to ${url} has failed, although its status is a success.`)
+  }
+  if (!decision.startsWith(`kept;transaction="${transaction}"`) || counted.has(decision)) {
+    throw new Error(`The call to ${url} did not participate, so its write may remain. Does that service have a current starter?`)
+  }
+  counted.add(decision)
+}
+
+try {
+  await call(to, { amount })
+  await call(from, { amount: `-${amount}` })
 } catch (failure) {
   await request<'abort'>(`/${transaction}/abort`, { reason: String(failure) })
   throw failure
 }
-const status: components['schemas']['TransactionStatus'] = (await request<'commit'>(`/${transaction}/commit`, { calls: 2 })).status
+const status: components['schemas']['TransactionStatus'] = (await request<'commit'>(`/${transaction}/commit`, { calls: counted.size })).status
 console.log(transaction, status)
