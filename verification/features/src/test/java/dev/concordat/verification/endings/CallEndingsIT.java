@@ -1,0 +1,218 @@
+package dev.concordat.verification.endings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.endings.app.Caller;
+import dev.concordat.verification.endings.app.Ending;
+import dev.concordat.verification.endings.app.Surrounding;
+import dev.concordat.verification.site.PlainCaller;
+import dev.concordat.verification.site.Release;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.Http;
+import dev.concordat.verification.support.ProcessReaper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Combines the ways in which a handler ends with error pages, filters, a proxy and each kind of caller, and checks one rule: the
+ * callee's row exists exactly if the caller received a success and the transaction committed.
+ */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CallEndingsIT {
+
+    private final SharedServers servers = SharedServers.shared();
+    private Path directory;
+    private ProcessReaper reaper;
+    private Service boot3;
+    private Service boot4;
+
+    @BeforeAll
+    void start() throws IOException {
+        directory = Files.createTempDirectory("concordat-endings-");
+        reaper = ProcessReaper.start(directory);
+        boot3 = Service.start("endings3", "3.5", List.of(), "2027-2", directory, reaper);
+        boot4 = Service.start("endings4", "4.2", List.of(), "2027-2", directory, reaper);
+        ServiceProcess.awaitReady(boot3.process());
+        ServiceProcess.awaitReady(boot4.process());
+    }
+
+    @AfterAll
+    void stop() {
+        boot3.close();
+        boot4.close();
+        reaper.close();
+    }
+
+    @Test
+    void ruleHoldsForEveryPairOfChoices() throws Exception {
+        assertThat(violations(boot3, boot4, each -> coversPairs(each, 0))).isEmpty();
+        assertThat(violations(boot4, boot3, each -> coversPairs(each, 5))).isEmpty();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void ruleHoldsForEveryCombination() throws Exception {
+        assertThat(violations(boot3, boot4, each -> true)).isEmpty();
+        assertThat(violations(boot4, boot3, each -> true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "THROWS, ERROR_PAGE_SUCCEEDS, REST_CLIENT",
+        "THROWS, ERROR_PAGE_SUCCEEDS, SAGA",
+        "THROWS, ERROR_PAGE_SUCCEEDS, PLAIN",
+        "THROWS, ERROR_PAGE_REDIRECTS, WEB_CLIENT",
+        "THROWS, ERROR_PAGE_REDIRECTS, PLAIN",
+        "THROWS, ERROR_PAGE_REDIRECTS, CLIENT_THAT_FOLLOWS_REDIRECTS",
+        "ROLLS_BACK, FILTER_SWALLOWS, EARLY_PREPARE",
+        "RESPONDS_409, NOTHING, HIDING_REST_CLIENT",
+        "RESPONDS_409, NOTHING, HIDING_TEMPLATE",
+        "RESPONDS_409, NOTHING, HIDING_WEB_CLIENT"
+    })
+    void abortNamesTheRouteAndTheCauses(Ending ending, Surrounding around, Caller caller) throws Exception {
+        Case hidden = new Case(ending, around, caller, false);
+
+        assertThat(hidden.run(boot3, boot4).outcome()).contains("/" + ending, "undone", "error page");
+        assertThat(hidden.run(boot4, boot3).outcome()).contains("/" + ending, "undone", "error page");
+    }
+
+    /** Also the negative control: without the check, the rule is violated. */
+    @Test
+    void earlierDefaultsOnlyWarn() throws Exception {
+        try (Service lenient = Service.start("endings2027", "4.2", List.of(), "2027", directory, reaper)) {
+            ServiceProcess.awaitReady(lenient.process());
+            Case hidden = new Case(Ending.THROWS, Surrounding.ERROR_PAGE_SUCCEEDS, Caller.REST_CLIENT, false);
+
+            assertThat(violations(lenient, boot4, hidden::equals))
+                    .singleElement()
+                    .asString()
+                    .startsWith("0 rows");
+            assertThat(lenient.process().log()).content().contains("abort-on-undone-call=true", "/THROWS");
+            assertThat(violations(boot4, lenient, CallEndingsIT::isSimple)).isEmpty();
+        }
+    }
+
+    @Test
+    void releasedStarterWorksOnEitherSide() throws Exception {
+        try (Service released =
+                Service.start("endings08", "4.2", Release.of("0.8").starter(), "2027", directory, reaper)) {
+            ServiceProcess.awaitReady(released.process());
+            List<Ending> correctThere = List.of(Ending.RETURNS, Ending.REDIRECT_VIEW, Ending.THROWS, Ending.INVALID);
+
+            assertThat(violations(released, boot4, CallEndingsIT::isSimple)).isEmpty();
+            assertThat(violations(boot4, released, each -> isSimple(each) && correctThere.contains(each.ending())))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void plainCallerMayFollowTheRedirectOfAReadAfterItsWrite() throws Exception {
+        PlainCaller plain = PlainCaller.begin(servers.coordinator());
+        Http http = Case.clientOf(plain);
+
+        http.send("POST", boot4.url().resolve("/RETURNS?row=first"));
+        assertThat(Case.follow(http, http.get(boot4.url().resolve("/latest"))).body())
+                .isEqualTo("done");
+        assertThat(http.get(boot4.url().resolve("/REDIRECT_VIEW?row=second")).statusCode())
+                .isEqualTo(409);
+
+        assertThat(plain.commit(2).status()).isEqualTo(200);
+        assertThat(settledRows(boot4)).contains("first").doesNotContain("second");
+    }
+
+    @Test
+    void responseMayBeLargerThanTheHeap() throws Exception {
+        PlainCaller plain = PlainCaller.begin(servers.coordinator());
+        HttpRequest.Builder request = HttpRequest.newBuilder(boot4.url().resolve("/download?row=large"));
+
+        try (InputStream body = Case.clientOf(plain)
+                .send(request, HttpResponse.BodyHandlers.ofInputStream())
+                .body()) {
+            assertThat(body.transferTo(OutputStream.nullOutputStream())).isEqualTo(400_000_000);
+        }
+
+        assertThat(plain.commit(1).status()).isEqualTo(200);
+        assertThat(settledRows(boot4)).contains("large");
+    }
+
+    private static boolean isSimple(Case each) {
+        return each.around() == Surrounding.NOTHING && each.caller() == Caller.REST_CLIENT;
+    }
+
+    /** Selects a Latin square, which has every pair because there are no fewer endings or surroundings than callers. */
+    private static boolean coversPairs(Case each, int shift) {
+        int position = List.of(Ending.values()).indexOf(each.ending())
+                + List.of(Surrounding.values()).indexOf(each.around())
+                + shift;
+        return each.caller() == List.of(Caller.values()).get(position % Caller.values().length);
+    }
+
+    private static List<Case> allCases() {
+        List<Case> cases = new ArrayList<>();
+        for (Ending ending : Ending.values()) {
+            for (Surrounding around : Surrounding.values()) {
+                for (Caller caller : Caller.values()) {
+                    cases.add(new Case(ending, around, caller, false));
+                    if (cases.getLast().isOrdinarySuccess()) {
+                        cases.add(new Case(ending, around, caller, true));
+                    }
+                }
+            }
+        }
+        return cases;
+    }
+
+    private List<String> violations(Service initiator, Service callee, Predicate<Case> selected) throws Exception {
+        List<String> violations = new ArrayList<>();
+        Map<Case, Case.Result> results = new LinkedHashMap<>();
+        for (Case each : allCases().stream().filter(selected).toList()) {
+            Case.Result result = each.run(initiator, callee);
+            results.put(each, result);
+            if (each.mustCommit() && !result.committed()) {
+                violations.add("no commit: " + each + " " + result);
+            }
+            if (each.isOrdinarySuccess() && !each.runOutside(callee).response().equals(result.response())) {
+                violations.add("another response: " + each + " " + result);
+            }
+        }
+        List<String> rows = settledRows(callee);
+        results.forEach((each, result) -> {
+            boolean expected =
+                    result.succeeded() && result.committed() && each.ending().kind() != Ending.Kind.NO_WORK;
+            int found = Collections.frequency(rows, result.row());
+            if (found != (expected ? 1 : 0)) {
+                violations.add(found + " rows: " + each + " " + result);
+            }
+        });
+        assertThat(results).isNotEmpty();
+        return violations;
+    }
+
+    private List<String> settledRows(Service service) {
+        String prepared = "select gid from pg_prepared_xacts where database = current_database()";
+        await().atMost(ServiceProcess.LIMIT)
+                .until(() -> SharedServers.query(service.database(), prepared).isEmpty());
+        return service.rows();
+    }
+}
