@@ -55,6 +55,8 @@
         <module>chaos</module>
         <module>services</module>
         <module>messaging</module>
+        <module>rocketmq/boot-3.5</module>
+        <module>rocketmq</module>
         <module>e2e</module>
         <module>pools</module>
         <module>libraries</module>

@@ -10,9 +10,11 @@
   </parent>
   <artifactId>concordat-outbox</artifactId>
   <name>Concordat :: participant-starter :: outbox</name>
-  <description>Publishes the Kafka, RabbitMQ and JMS messages of a global transaction after its commit</description>
+  <description>Publishes the Kafka, RabbitMQ, RocketMQ and JMS messages of a global transaction after its commit</description>
   <properties>
     <java.version>17</java.version>
+    <!-- The version that rocketmq-spring brings. -->
+    <rocketmq-client.version>5.3.2</rocketmq-client.version>
   </properties>
   <dependencies>
     <dependency>
@@ -65,6 +67,27 @@
       <groupId>jakarta.jms</groupId>
       <artifactId>jakarta.jms-api</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client</artifactId>
+      <version>${rocketmq-client.version}</version>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-common</artifactId>
+      <version>${rocketmq-client.version}</version>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-remoting</artifactId>
+      <version>${rocketmq-client.version}</version>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A message that {@code concordat-outbox} has published.
  *
  * @param id the id for deduplication
- * @param destination the Kafka topic, RabbitMQ exchange or JMS destination
- * @param key the Kafka key, routing key or {@code JMSXGroupID}
+ * @param destination the Kafka or RocketMQ topic, RabbitMQ exchange or JMS destination
+ * @param key the Kafka key, routing key, RocketMQ hash key or {@code JMSXGroupID}
  * @param payload the serialized body
  */
 @SuppressWarnings("ArrayRecordComponent") // The id identifies a message.

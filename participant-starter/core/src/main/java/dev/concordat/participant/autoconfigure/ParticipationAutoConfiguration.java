@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.adapter.rocketmq.RocketMqPostProcessor;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.spring.properties.ExcludedBeansProperties;
@@ -97,6 +98,12 @@ class ParticipationAutoConfiguration {
                 excluded,
                 SingleTransactionProperties.isSet(environment)
                         && StrictMode.of(environment).strict());
+    }
+
+    @Bean
+    @ConditionalOnClass(name = RocketMqPostProcessor.PRODUCER)
+    static RocketMqPostProcessor concordatRocketMqPostProcessor(ConfigurableListableBeanFactory beans) {
+        return new RocketMqPostProcessor(beans);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -12,6 +12,7 @@ import dev.concordat.outbox.internal.relay.OutboxMetrics;
 import dev.concordat.outbox.internal.relay.RelayHook;
 import dev.concordat.outbox.internal.relay.RelaySettings;
 import dev.concordat.outbox.internal.relay.Relays;
+import dev.concordat.outbox.internal.rocketmq.RocketMqProducers;
 import dev.concordat.outbox.internal.store.HeldRows;
 import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
@@ -20,6 +21,7 @@ import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
+import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.support.MemberCheck;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.spi.Enlister;
@@ -37,6 +39,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Auto-configures the outbox for the brokers whose Spring libraries are on the class path. */
@@ -169,6 +172,15 @@ class OutboxAutoConfiguration {
         @Bean
         static JmsPostProcessor concordatJmsPostProcessor(ListableBeanFactory beans) {
             return new JmsPostProcessor(beans);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.apache.rocketmq.spring.core.RocketMQTemplate")
+    static class RocketMqConfiguration {
+        @Bean
+        RocketMqProducers concordatRocketMqProducers(Outbox outbox, Channels channels, Environment environment) {
+            return new RocketMqProducers(outbox, channels, Defaults.isSet(environment, "concordat.outbox.rocketmq"));
         }
     }
 }

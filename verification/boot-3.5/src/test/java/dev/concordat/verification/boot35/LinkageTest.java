@@ -54,6 +54,7 @@ class LinkageTest {
                         "MyBatisCacheBypass$Installer",
                         "MyBatisCacheBypass$SessionCache",
                         "MyBatisCacheBypass$SharedCaches",
+                        "RocketMq*",
                         "StreamCapture",
                         "StreamBinder",
                         "OutboxAutoConfiguration$StreamConfiguration"))

@@ -45,6 +45,7 @@ class LinkageTest {
                         "MyBatisCacheBypass$Installer",
                         "MyBatisCacheBypass$SessionCache",
                         "MyBatisCacheBypass$SharedCaches",
+                        "RocketMq*",
                         "StreamCapture",
                         "StreamBinder",
                         "OutboxAutoConfiguration$StreamConfiguration"))

@@ -2,11 +2,13 @@ package dev.concordat.participant.internal.support;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.SpringProxy;
 import org.springframework.aop.framework.Advised;
@@ -55,6 +57,15 @@ public final class TransparentProxy {
         return candidate instanceof Factory proxy
                 && proxy.getCallback(0) instanceof Dispatcher dispatcher
                 && type.isInstance(dispatcher.handler());
+    }
+
+    /** Whether {@link #ofClass} is safe for the class. A proxy has empty fields, which a final method would read. */
+    public static boolean canExtend(Class<?> type) {
+        return !Modifier.isFinal(type.getModifiers())
+                && type.getSigners() == null
+                && Stream.of(type.getMethods())
+                        .noneMatch(method ->
+                                Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
     }
 
     /** Returns a proxy of the target's class, which Spring takes for one of its own. */

@@ -1,10 +1,9 @@
 package dev.concordat.outbox.internal.capture;
 
-import java.lang.reflect.Modifier;
+import dev.concordat.participant.internal.support.TransparentProxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
@@ -47,13 +46,8 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
         return bean;
     }
 
-    /** A proxy has empty fields, which a final method would read, as may an application that wrote the class. */
+    /** A proxy has empty fields, which an application that wrote the class may read. */
     private static boolean isProxyable(Class<?> type) {
-        return LIBRARY.matcher(type.getName()).matches()
-                && !Modifier.isFinal(type.getModifiers())
-                && type.getSigners() == null
-                && Stream.of(type.getMethods())
-                        .noneMatch(method ->
-                                Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
+        return LIBRARY.matcher(type.getName()).matches() && TransparentProxy.canExtend(type);
     }
 }

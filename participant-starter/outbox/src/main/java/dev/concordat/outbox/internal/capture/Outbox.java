@@ -82,15 +82,23 @@ public final class Outbox {
 
     /** Adds a message to the current global transaction, and returns it. */
     public Message send(Encoder encoder) {
+        return sendAll(List.of(encoder)).get(0);
+    }
+
+    /** Like {@link #send}, but adds none of the messages if one is rejected. */
+    public List<Message> sendAll(List<Encoder> encoders) {
         BranchScope scope = BranchScope.current().orElseThrow();
-        Message message = encode(scope, encoder);
+        List<Message> messages =
+                encoders.stream().map(encoder -> encode(scope, encoder)).toList();
         LocalMessages local = localMessages(scope);
-        if (local != null) {
-            local.add(message);
-        } else {
-            messagesOf(scope).store(message, scope, held.get());
+        for (Message message : messages) {
+            if (local != null) {
+                local.add(message);
+            } else {
+                messagesOf(scope).store(message, scope, held.get());
+            }
         }
-        return message;
+        return messages;
     }
 
     /** Begins tracking a transaction that the application runs on a broker's client. */

@@ -56,6 +56,7 @@ final class Payloads {
             new Rule("org.apache.kafka.clients.consumer.ConsumerRecords", false, (type, value) -> elements(value)),
             new Rule("org.springframework.amqp.core.Message", true, getter("getBody")),
             new Rule("com.rabbitmq.client.Delivery", false, getter("getBody")),
+            new Rule("org.apache.rocketmq.common.message.MessageExt", true, getter("getBody")),
             new Rule("jakarta.jms.TextMessage", true, getter("getText")),
             new Rule("jakarta.jms.Message", false, (type, value) -> type.getMethod("getBody", Class.class)
                     .invoke(value, Object.class)),

@@ -1,0 +1,5 @@
+/** Intercepts RocketMQ's producers, so that the outbox can store their messages, or else the starter warns of them. */
+@NullMarked
+package dev.concordat.participant.internal.adapter.rocketmq;
+
+import org.jspecify.annotations.NullMarked;

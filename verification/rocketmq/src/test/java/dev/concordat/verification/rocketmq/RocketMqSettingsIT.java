@@ -1,0 +1,88 @@
+package dev.concordat.verification.rocketmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.util.List;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.spring.core.RocketMQTemplate;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Starts a service with and without the outbox for RocketMQ. */
+@ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
+class RocketMqSettingsIT {
+
+    private final Database database = PostgresServer.shared().createDatabase();
+
+    @AutoClose
+    private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
+
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--concordat.defaults=2027",
+                "--spring.autoconfigure.exclude=dev.concordat.outbox.autoconfigure.OutboxAutoConfiguration"
+            })
+    void sendWithoutThePropertyOrTheOutboxLeavesWithOneWarning(String setting, CapturedOutput output) {
+        try (ConfigurableApplicationContext context = start(Broker.SHARED.address(), setting)) {
+            RocketMQTemplate template = context.getBean(RocketMQTemplate.class);
+            template.syncSend("orders", "outside");
+            assertThat(output).doesNotContain("bypass the outbox");
+
+            List<MessageExt> beforeCommit = context.getBean(GlobalTransactionTemplate.class)
+                    .execute(_ -> {
+                        List.of("first", "second").forEach(body -> template.syncSend("orders", body));
+                        return Broker.SHARED.receive("orders", all -> all.size() >= 3);
+                    });
+
+            assertThat(beforeCommit).hasSize(3);
+            assertThat(output)
+                    .containsOnlyOnce("bypass the outbox")
+                    .contains(
+                            "concordat.outbox.rocketmq=true",
+                            "bean=rocketMQTemplate, caller=" + getClass().getName());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--spring.main.lazy-initialization=true", "--concordat.outbox.rocketmq=false"})
+    void storedMessageIsPublishedAfterARestart(String setting) {
+        try (ConfigurableApplicationContext context = start(ClosedPort.ADDRESS, "--concordat.outbox.rocketmq=true")) {
+            context.getBean(GlobalTransactionTemplate.class)
+                    .execute(_ -> context.getBean(RocketMQTemplate.class).syncSend("orders", "stored"));
+        }
+
+        try (var _ = start(Broker.SHARED.address(), setting)) {
+            assertThat(Broker.bodies(Broker.SHARED.receive("orders", all -> !all.isEmpty())))
+                    .containsExactly("stored");
+        }
+    }
+
+    private ConfigurableApplicationContext start(String nameServer, String setting) {
+        return SpringApplication.run(
+                Application.class,
+                setting,
+                "--spring.datasource.url=" + database.url(),
+                "--spring.datasource.username=" + database.user(),
+                "--spring.datasource.password=" + database.password(),
+                "--rocketmq.name-server=" + nameServer,
+                "--concordat.coordinator.urls=" + coordinator.url());
+    }
+}
