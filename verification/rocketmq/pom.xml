@@ -66,6 +66,9 @@
       <exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-shaded-slf4j-api-bridge</artifactId></exclusion>
+        <!-- The test support needs its newer versions of these. -->
+        <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>
+        <exclusion><groupId>commons-io</groupId><artifactId>commons-io</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -76,6 +79,9 @@
       <exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-shaded-slf4j-api-bridge</artifactId></exclusion>
+        <!-- The test support needs its newer versions of these. -->
+        <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>
+        <exclusion><groupId>commons-io</groupId><artifactId>commons-io</artifactId></exclusion>
       </exclusions>
     </dependency>
     <!-- Here it uses the broker's version of the client, and in boot-3.5 its own. -->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.outbox.OutboxHeaders;
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.test.ConcordatTest;
@@ -39,6 +40,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.MessagingException;
 import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -274,7 +276,9 @@ class RocketMqIT {
     }
 
     private void assertRejected(Callable<Object> send, String reason) {
-        assertThatThrownBy(() -> global.execute(_ -> send.call())).hasMessageContaining(reason);
+        assertThatThrownBy(() -> global.execute(_ -> send.call()))
+                .isInstanceOfAny(MessagingException.class, BranchRefusedException.class)
+                .hasMessageContaining(reason);
     }
 
     private void commit(Runnable work) {
