@@ -47,6 +47,7 @@ public final class CallSites {
             "io.micrometer.");
 
     private static final int MAX_FRAMES = 256;
+    private static final String THREAD = "thread ";
 
     private final List<String> applicationPackages;
     private final StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -95,7 +96,7 @@ public final class CallSites {
 
     /** Returns the call site among frames that are ordered innermost first. */
     String first(Stream<StackFrame> frames) {
-        return firstOr(frames, "thread " + Thread.currentThread().getName());
+        return firstOr(frames, THREAD + Thread.currentThread().getName());
     }
 
     private String firstOr(Stream<StackFrame> frames, String name) {
@@ -123,6 +124,12 @@ public final class CallSites {
             return Kind.APPLICATION;
         }
         return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Kind.FRAMEWORK : Kind.OTHER;
+    }
+
+    /** Whether a result of {@link #findOr} names only a thread or a known framework, and no code of the application. */
+    public boolean isInFramework(String site) {
+        return applicationPackages.stream().noneMatch(packageName -> site.startsWith(packageName + "."))
+                && (site.startsWith(THREAD) || FRAMEWORKS.stream().anyMatch(site::startsWith));
     }
 
     /** Whether the class belongs to the starter or to a known framework. */

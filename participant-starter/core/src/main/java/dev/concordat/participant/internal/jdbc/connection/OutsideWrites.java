@@ -178,7 +178,7 @@ public final class OutsideWrites {
                             + ContextlessWork.REMEDY + ", at={}, thread={}",
                     site,
                     Thread.currentThread().getName());
-        } else if (isNew && IntStream.range(0, WARNINGS_PER_HOUR).anyMatch(hourlyWarnings::tryAcquire)) {
+        } else if (isNew && tryAcquireWarning(site)) {
             LOG.warn(
                     "A write outside of any global transaction is committed independently."
                             + " If its caller is in one, check the caller's client: RestClient.create() and new"
@@ -189,5 +189,12 @@ public final class OutsideWrites {
         } else if (isNew) {
             LOG.info("A write outside of any global transaction is committed independently, at={}", site);
         }
+    }
+
+    /** Frameworks share one further warning, so that bookkeeping such as Spring Modulith's cannot hide the application's writes. */
+    private boolean tryAcquireWarning(String site) {
+        return sites.isInFramework(site)
+                ? hourlyWarnings.tryAcquire()
+                : IntStream.range(0, WARNINGS_PER_HOUR).anyMatch(hourlyWarnings::tryAcquire);
     }
 }

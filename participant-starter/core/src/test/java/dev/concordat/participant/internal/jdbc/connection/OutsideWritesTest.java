@@ -156,23 +156,44 @@ class OutsideWritesTest {
     @Test
     void writeWithoutApplicationCodeIsNamedAfterItsLocalTransaction(CapturedOutput output) throws Exception {
         OutsideWrites writes = ready(Mode.WARN);
-        BooleanSupplier strictModeRejects = () -> false;
-        // A method reference leaves no frame of this class on the stack.
-        Consumer<BooleanSupplier> flush = writes::onWrite;
 
-        for (int request = 0; request < 2; request++) {
-            ExecutorService thread = Executors.newSingleThreadExecutor();
-            try {
-                thread.execute(() -> TransactionSynchronizationManager.setCurrentTransactionName("Orders.rename"));
-                CompletableFuture.completedFuture(strictModeRejects)
-                        .thenAcceptAsync(flush, thread)
-                        .get();
-            } finally {
-                thread.shutdown();
-            }
-        }
+        writeWithoutApplicationCode(writes, "Orders.rename");
+        writeWithoutApplicationCode(writes, "Orders.rename");
 
         assertThat(warnings(output)).isOne();
         assertThat(output).contains("at=Orders.rename");
+    }
+
+    @Test
+    void frameworksOwnWritesLeaveTheWarningsToTheApplication(CapturedOutput output) throws Exception {
+        OutsideWrites writes = ready(Mode.WARN);
+        for (String method : List.of("markProcessing", "markCompleted", "markFailed")) {
+            writeWithoutApplicationCode(
+                    writes, "org.springframework.modulith.events.core.DefaultEventPublicationRegistry." + method);
+        }
+
+        writeWithoutApplicationCode(writes, "Orders.rename");
+        writes.onWrite(() -> false);
+        writes.onWrite(() -> false);
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("check the caller's client")))
+                .hasSize(4)
+                .filteredOn(line -> line.contains("modulith"))
+                .hasSize(1);
+    }
+
+    private static void writeWithoutApplicationCode(OutsideWrites writes, String transaction) throws Exception {
+        BooleanSupplier strictModeRejects = () -> false;
+        // A method reference leaves no frame of this class on the stack.
+        Consumer<BooleanSupplier> flush = writes::onWrite;
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            thread.execute(() -> TransactionSynchronizationManager.setCurrentTransactionName(transaction));
+            CompletableFuture.completedFuture(strictModeRejects)
+                    .thenAcceptAsync(flush, thread)
+                    .get();
+        } finally {
+            thread.shutdown();
+        }
     }
 }
