@@ -1,8 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.spring.boot.NonRedirectingFactoryBuilder;
-import dev.concordat.participant.internal.support.BeanReplacer;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import dev.concordat.participant.internal.support.InterfaceWrapper;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -19,10 +18,7 @@ import org.springframework.context.annotation.Bean;
 class SteadyClientsAutoConfiguration {
 
     @Bean
-    static BeanPostProcessor concordatSteadyRequestFactories() {
-        return new BeanReplacer(bean -> bean instanceof ClientHttpRequestFactoryBuilder<?> builder
-                        && !(bean instanceof NonRedirectingFactoryBuilder)
-                ? new NonRedirectingFactoryBuilder(builder)
-                : bean);
+    static InterfaceWrapper concordatSteadyRequestFactories() {
+        return new InterfaceWrapper(ClientHttpRequestFactoryBuilder.class, NonRedirectingFactoryBuilder.class);
     }
 }

@@ -16,17 +16,25 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.JdkClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.SimpleClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.imperative.ImperativeHttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.reactive.ReactiveHttpClientAutoConfiguration;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
+import org.springframework.boot.http.client.reactive.JdkClientHttpConnectorBuilder;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.reactive.ClientHttpConnector;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
@@ -122,6 +130,57 @@ class ClientsAutoConfigurationTest {
             assertThat(context).doesNotHaveBean(BranchPropagationFilter.class).doesNotHaveBean(OutgoingCalls.class);
             assertThat(context.getBean(ClientHttpRequestFactoryBuilder.class).build())
                     .isNotInstanceOf(NonRedirectingRequestFactory.class);
+        });
+    }
+
+    static class OwnBuilders {
+
+        @Bean
+        @Primary
+        JdkClientHttpRequestFactoryBuilder factories() {
+            return ClientHttpRequestFactoryBuilder.jdk();
+        }
+
+        @Bean
+        SimpleClientHttpRequestFactoryBuilder simple() {
+            return ClientHttpRequestFactoryBuilder.simple();
+        }
+
+        @Bean
+        JdkClientHttpConnectorBuilder connectors() {
+            return ClientHttpConnectorBuilder.jdk();
+        }
+
+        @Bean
+        List<Object> built(
+                JdkClientHttpRequestFactoryBuilder byClass,
+                JdkClientHttpConnectorBuilder connectorsByClass,
+                ClientHttpRequestFactoryBuilder<?> byInterface,
+                @Qualifier("simple") ClientHttpRequestFactoryBuilder<?> qualified,
+                ClientHttpConnectorBuilder<?> connectors) {
+            return List.of(
+                    byClass.build(),
+                    connectorsByClass.build(),
+                    byInterface.build(),
+                    qualified.build(),
+                    connectors.build());
+        }
+    }
+
+    @Test
+    void buildersCanBeInjectedByClassAndAreWrappedOtherwise() {
+        runner.withUserConfiguration(OwnBuilders.class).run(context -> {
+            assertThat((List<?>) context.getBean("built"))
+                    .hasExactlyElementsOfTypes(
+                            JdkClientHttpRequestFactory.class,
+                            JdkClientHttpConnector.class,
+                            NonRedirectingRequestFactory.class,
+                            NonRedirectingRequestFactory.class,
+                            NonRedirectingConnector.class);
+            assertThat(context.getBeanProvider(ClientHttpConnectorBuilder.class)
+                            .getObject()
+                            .build())
+                    .isInstanceOf(NonRedirectingConnector.class);
         });
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.spring.boot.NonRedirectingConnectorBuilder;
 import dev.concordat.participant.internal.spring.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.support.BeanReplacer;
+import dev.concordat.participant.internal.support.InterfaceWrapper;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import org.springframework.beans.factory.ObjectProvider;
@@ -77,11 +78,8 @@ class ClientBuildersAutoConfiguration {
     static class ConnectorConfiguration {
 
         @Bean
-        static BeanPostProcessor concordatSteadyConnectors() {
-            return new BeanReplacer(bean -> bean instanceof ClientHttpConnectorBuilder<?> builder
-                            && !(bean instanceof NonRedirectingConnectorBuilder)
-                    ? new NonRedirectingConnectorBuilder(builder)
-                    : bean);
+        static InterfaceWrapper concordatSteadyConnectors() {
+            return new InterfaceWrapper(ClientHttpConnectorBuilder.class, NonRedirectingConnectorBuilder.class);
         }
     }
 }
