@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.datasource.TypedDataSource;
 import dev.concordat.participant.testapp.Card;
 import dev.concordat.participant.testapp.Cards;
 import dev.concordat.participant.testapp.CommitListener;
@@ -177,7 +178,7 @@ class RepositoriesIT {
         void poolCanBeUnwrappedAndLeaksNoConnections() {
             DataSource dataSource = app.bean(DataSource.class);
 
-            assertThat(dataSource).isInstanceOf(EnlistingDataSource.class);
+            assertThat(TypedDataSource.untyped(dataSource)).isInstanceOf(EnlistingDataSource.class);
             HikariDataSource pool =
                     Objects.requireNonNull(DataSourceUnwrapper.unwrap(dataSource, HikariDataSource.class));
             for (int i = 0; i < 30; i++) {

@@ -6,6 +6,7 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.adapter.servlet.BranchContextFilter;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.datasource.TypedDataSource;
 import dev.concordat.participant.internal.spring.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.spring.diagnostics.InvalidSettingFailureAnalyzer;
 import dev.concordat.participant.internal.spring.diagnostics.UnfitDatabaseFailureAnalyzer;
@@ -175,17 +176,22 @@ class AutoConfigurationTest {
                 .withBean("third", DataSource.class, AutoConfigurationTest::unreachable)
                 .withPropertyValues("concordat.participant.excluded-data-sources=second,third")
                 .run(context -> {
-                    assertThat(context.getBean("first")).isInstanceOf(EnlistingDataSource.class);
-                    assertThat(context.getBean("second")).isNotInstanceOf(EnlistingDataSource.class);
-                    assertThat(context.getBean("third")).isNotInstanceOf(EnlistingDataSource.class);
+                    assertThat(TypedDataSource.untyped((DataSource) context.getBean("first")))
+                            .isInstanceOf(EnlistingDataSource.class);
+                    assertThat(TypedDataSource.untyped((DataSource) context.getBean("second")))
+                            .isNotInstanceOf(EnlistingDataSource.class);
+                    assertThat(TypedDataSource.untyped((DataSource) context.getBean("third")))
+                            .isNotInstanceOf(EnlistingDataSource.class);
                 });
         configured
                 .withBean("first", DataSource.class, AutoConfigurationTest::unreachable)
                 .withBean("second", DataSource.class, AutoConfigurationTest::unreachable)
                 .withPropertyValues("concordat.participant.data-source=second")
                 .run(context -> {
-                    assertThat(context.getBean("first")).isNotInstanceOf(EnlistingDataSource.class);
-                    assertThat(context.getBean("second")).isInstanceOf(EnlistingDataSource.class);
+                    assertThat(TypedDataSource.untyped((DataSource) context.getBean("first")))
+                            .isNotInstanceOf(EnlistingDataSource.class);
+                    assertThat(TypedDataSource.untyped((DataSource) context.getBean("second")))
+                            .isInstanceOf(EnlistingDataSource.class);
                 });
     }
 
@@ -363,7 +369,8 @@ class AutoConfigurationTest {
                 .withBean("only", DataSource.class, AutoConfigurationTest::unreachable, definition -> {
                     ((AbstractBeanDefinition) definition).setDefaultCandidate(false);
                 })
-                .run(context -> assertThat(context.getBean("only")).isInstanceOf(EnlistingDataSource.class));
+                .run(context -> assertThat(TypedDataSource.untyped((DataSource) context.getBean("only")))
+                        .isInstanceOf(EnlistingDataSource.class));
     }
 
     @Test

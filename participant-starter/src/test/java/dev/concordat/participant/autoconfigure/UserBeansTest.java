@@ -35,6 +35,7 @@ class UserBeansTest {
                     "without it an annotation would be believed and do nothing"),
             entry("concordatEarlyCacheChanges", "works beside other advisors"),
             entry("concordatLocalTransactions", "works beside other post-processors of the same type"),
+            entry("concordatPoolMetadata", "works beside other post-processors of the same type"),
             entry("concordatSteadyConnectors", "works beside other post-processors of the same type"),
             entry("concordatSteadyRequestFactories", "works beside other post-processors of the same type"),
             entry("concordatOutsideWritesBegin", "works beside other listeners; what it tells gives way"));

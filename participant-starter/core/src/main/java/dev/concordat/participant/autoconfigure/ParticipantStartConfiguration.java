@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseInitializer;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
+import dev.concordat.participant.internal.jdbc.datasource.PoolMetadataPostProcessor;
 import dev.concordat.participant.internal.jdbc.datasource.RefreshExclusion;
 import dev.concordat.participant.internal.transaction.guard.RefusedBegins;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -42,12 +43,18 @@ class ParticipantStartConfiguration {
     }
 
     @Bean
+    static PoolMetadataPostProcessor concordatPoolMetadata() {
+        return new PoolMetadataPostProcessor();
+    }
+
+    @Bean
     static RefusedBegins concordatRefusedBegins() {
         return new RefusedBegins();
     }
 
     @Bean
     @ConditionalOnClass(name = "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder")
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static RefreshExclusion concordatRefreshExclusion(ConfigurableEnvironment environment) {
         return new RefreshExclusion(environment);
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.SpringProxy;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
@@ -31,6 +32,9 @@ import org.springframework.util.ReflectionUtils;
  * the method does not declare, as Kotlin code and {@code @SneakyThrows} throw it. These report it to {@code onUndeclared}.
  */
 public final class TransparentProxy {
+
+    /** Messages that name a call site skip the frames of classes with Spring's tag. */
+    public static final String TAG = "$$SpringCGLIB$$Concordat";
 
     private static final SpringObjenesis OBJENESIS = new SpringObjenesis();
     private static final CallbackFilter SKIP_FINALIZER =
@@ -54,9 +58,23 @@ public final class TransparentProxy {
 
     /** Whether this is a proxy with a handler of this class. */
     public static boolean hasHandler(Object candidate, Class<? extends InvocationHandler> type) {
-        return candidate instanceof Factory proxy
-                && proxy.getCallback(0) instanceof Dispatcher dispatcher
-                && type.isInstance(dispatcher.handler());
+        return type.isInstance(handlerOf(candidate));
+    }
+
+    /** Returns null unless this is one of these proxies. */
+    public static @Nullable InvocationHandler handlerOf(@Nullable Object candidate) {
+        return candidate instanceof Factory proxy && proxy.getCallback(0) instanceof Dispatcher dispatcher
+                ? dispatcher.handler()
+                : null;
+    }
+
+    /** Returns a proxy that reveals no target to Spring. Its class is defined in the package of {@code neighbour}. */
+    public static Object opaque(
+            Class<?> neighbour, Class<?> superclass, List<Class<?>> interfaces, InvocationHandler handler) {
+        return instantiate(
+                generate(neighbour, TAG + "Opaque", superclass, interfaces.toArray(Class<?>[]::new)),
+                undeclared -> {},
+                handler);
     }
 
     /** Whether {@link #ofClass} is safe for the class. A proxy has empty fields, which a final method would read. */
@@ -118,12 +136,14 @@ public final class TransparentProxy {
     }
 
     private static Class<?> generate(Class<?> neighbour, Class<?> superclass, Class<?>... interfaces) {
+        return generate(neighbour, TAG, superclass, interfaces);
+    }
+
+    private static Class<?> generate(Class<?> neighbour, String tag, Class<?> superclass, Class<?>[] interfaces) {
         Enhancer enhancer = new Enhancer();
-        enhancer.setContextClass(neighbour);
         enhancer.setClassLoader(neighbour.getClassLoader());
         enhancer.setNamingPolicy((prefix, source, key, taken) -> {
-            // Messages that name a call site skip the frames of classes with Spring's tag.
-            String name = neighbour.getName() + "$$SpringCGLIB$$Concordat";
+            String name = neighbour.getName() + tag;
             while (taken.evaluate(name)) {
                 name += "$";
             }
@@ -132,6 +152,8 @@ public final class TransparentProxy {
         // Another copy of the starter, as after a DevTools restart, may have defined the class already.
         enhancer.setAttemptLoad(true);
         enhancer.setSuperclass(superclass);
+        // After the superclass, which would replace it.
+        enhancer.setContextClass(neighbour);
         enhancer.setInterfaces(interfaces);
         enhancer.setCallbackFilter(SKIP_FINALIZER);
         enhancer.setCallbackTypes(new Class<?>[] {org.springframework.cglib.proxy.MethodInterceptor.class, NoOp.class});

@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.capture;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.store.OutboxStores;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
+import dev.concordat.participant.internal.jdbc.datasource.TypedDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -37,7 +38,8 @@ public final class ConversationMessages {
         this.stores = stores;
         this.primary = SingletonSupplier.of(
                 () -> Stream.concat(Stream.ofNullable(dataSources.getIfUnique()), dataSources.stream())
-                        .filter(bean -> DataSourceChain.enlists(bean) && !(bean instanceof RefusingDataSource))
+                        .filter(bean -> DataSourceChain.enlists(bean)
+                                && !(TypedDataSource.untyped(bean) instanceof RefusingDataSource))
                         .findFirst())::obtain;
     }
 

@@ -55,6 +55,11 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         return borrow(() -> super.getConnection(username, password), null, null);
     }
 
+    /** Enlists a connection from another method of the target. */
+    public Connection borrowFrom(ConnectionSupplier source) throws SQLException {
+        return borrow(source, null, null);
+    }
+
     private Connection borrow(ConnectionSupplier pool, @Nullable PoolProfiles poolProfiles, @Nullable DirectPool direct)
             throws SQLException {
         // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.PoolMember;
-import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
@@ -27,7 +27,12 @@ public final class DataSourceChain {
      * determined without opening one.
      */
     public static boolean enlists(@Nullable DataSource dataSource) {
-        if (dataSource instanceof EnlistingDataSource || dataSource instanceof RefusingDataSource) {
+        if (dataSource == null) {
+            return false;
+        }
+        // A scoped proxy has its target's class, whose getters lead past the starter's wrapper.
+        if (TypedDataSource.isWrapper(dataSource)
+                || (dataSource instanceof ScopedObject && isWrapperFor(dataSource, EnlistingDataSource.class))) {
             return true;
         }
         if (dataSource instanceof DelegatingDataSource wrapper) {
@@ -37,9 +42,8 @@ public final class DataSourceChain {
             Map<Object, DataSource> targets = targets(routing);
             return !targets.isEmpty() && targets.values().stream().allMatch(DataSourceChain::enlists);
         }
-        return dataSource != null
-                && (isWrapperFor(dataSource, RoutedSources.Router.class)
-                        || isWrapperFor(dataSource, EnlistingDataSource.class));
+        return isWrapperFor(dataSource, RoutedSources.Router.class)
+                || isWrapperFor(dataSource, EnlistingDataSource.class);
     }
 
     /**
@@ -57,7 +61,7 @@ public final class DataSourceChain {
         if (dataSource == null || !seen.add(dataSource)) {
             return;
         }
-        if (dataSource instanceof DelegatingDataSource wrapper) {
+        if (TypedDataSource.untyped(dataSource) instanceof DelegatingDataSource wrapper) {
             collect(name, wrapper.getTargetDataSource(), leaves, seen);
         } else if (dataSource instanceof AbstractRoutingDataSource routing) {
             targets(routing).forEach((key, target) -> collect(name + "[" + key + "]", target, leaves, seen));

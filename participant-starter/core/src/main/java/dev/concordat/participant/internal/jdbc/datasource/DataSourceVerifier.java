@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Checks all DataSources after the singletons have been created. Lazy and scoped DataSources are created at this point
@@ -62,6 +63,9 @@ public final class DataSourceVerifier implements SmartInitializingSingleton {
         try {
             beans.getBean(name);
         } catch (BeansException | IllegalStateException e) {
+            if (NestedExceptionUtils.getRootCause(e) instanceof InvalidSettingException invalid) {
+                throw invalid;
+            }
             dataSources.expect(EnlistingPostProcessor.publicName(name));
             LOG.warn(
                     "Could not create a DataSource at startup because its scope is not active."

@@ -3,16 +3,18 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
-import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.participant.internal.spring.report.UnsupportedParts;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.support.SpringMember;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.util.ClassUtils;
 
 /**
  * Wraps every DataSource bean that is not excluded by name. It runs last among the ordered post-processors. An
@@ -56,11 +58,27 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof DataSource dataSource
-                        && !(bean instanceof EnlistingDataSource)
-                        && !(bean instanceof RefusingDataSource)
-                ? registerAndWrap(publicName(name), name, dataSource)
-                : bean;
+        if (!(bean instanceof DataSource dataSource) || TypedDataSource.isWrapper(dataSource)) {
+            return bean;
+        }
+        DataSource wrapped = registerAndWrap(publicName(name), name, dataSource);
+        if (name.startsWith(SCOPED_TARGET) && beans.containsBean(publicName(name))) {
+            requireClassOfProxy(publicName(name), wrapped);
+        }
+        return wrapped;
+    }
+
+    /** Otherwise every call of the scoped proxy would fail. */
+    private void requireClassOfProxy(String name, Object target) {
+        Object proxy = beans.getBean(name);
+        Class<?> declared = ClassUtils.getUserClass(proxy);
+        if (AopUtils.isCglibProxy(proxy) && !declared.isInstance(target)) {
+            throw new InvalidSettingException(
+                    "The scoped DataSource '" + name + "' is declared as " + declared.getName()
+                            + ", but the starter's wrapper cannot have that class.",
+                    "Change the return type of the @Bean method of '" + name + "' from " + declared.getSimpleName()
+                            + " to DataSource.");
+        }
     }
 
     /** Registers and wraps a DataSource that was just created and has not been injected yet. */
@@ -70,12 +88,12 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
                 : unsupported.inspect(name, dataSource);
         if (refusing.isPresent()) {
             enlistmentStatus.markExcluded(name);
-            return refusing.get();
+            return expose(refusing.get(), dataSource);
         }
 
         DataSourceRole role = role(name, beanName, dataSource);
         if (role == DataSourceRole.EMBEDDED) {
-            return enlistmentStatus.wrapEmbedded(name, dataSource);
+            return expose(enlistmentStatus.wrapEmbedded(name, dataSource), dataSource);
         }
         if (role == DataSourceRole.PARTICIPATING) {
             enlistmentStatus.markParticipating(name);
@@ -84,11 +102,17 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
         }
         dataSources.get().register(name, dataSource, role);
         return switch (role) {
-            case PARTICIPATING -> new EnlistingDataSource(dataSource, enlistment, name);
+            case PARTICIPATING -> expose(new EnlistingDataSource(dataSource, enlistment, name), dataSource);
             case EXCLUDED -> guardExcluded(name, beanName, dataSource);
             case ENLISTED_BY_TARGET -> guardReadOnlyTarget(name, dataSource);
             case EMBEDDED, UNFIT -> dataSource;
         };
+    }
+
+    private DataSource expose(DataSource wrapper, DataSource dataSource) {
+        DataSource bean = TypedDataSource.of(wrapper, dataSource);
+        beans.getBeanProvider(RefreshExclusion.class).ifAvailable(refresh -> refresh.exclude(bean.getClass()));
+        return bean;
     }
 
     /** A bean whose class cannot be proxied may be injected by that class, so it is replaced only if snapshots are on. */

@@ -68,7 +68,8 @@ public final class RoutedSources {
 
     /** Whether {@link #add} has wrapped this DataSource, or it participates as a bean. */
     public static boolean isHandled(DataSource dataSource) {
-        return dataSource instanceof EnlistingDataSource || dataSource instanceof NonParticipatingSource;
+        return TypedDataSource.untyped(dataSource) instanceof EnlistingDataSource
+                || dataSource instanceof NonParticipatingSource;
     }
 
     /** Whether the connection comes from a source that {@link #isHandled}. */
@@ -94,8 +95,9 @@ public final class RoutedSources {
             return;
         }
 
-        Optional<DataSource> refusing =
-                target instanceof RefusingDataSource ? Optional.of(target) : unsupported.inspect(name, target);
+        Optional<DataSource> refusing = TypedDataSource.untyped(target) instanceof RefusingDataSource
+                ? Optional.of(target)
+                : unsupported.inspect(name, target);
         if (refusing.isPresent()) {
             status.markExcluded(name);
             source.set(new NonParticipatingSource(target, refusing.get()));

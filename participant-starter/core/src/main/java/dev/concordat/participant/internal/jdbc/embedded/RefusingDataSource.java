@@ -67,7 +67,8 @@ public final class RefusingDataSource extends DelegatingDataSource implements Cl
         return wrap(super.getConnection(username, password));
     }
 
-    private Connection wrap(Connection connection) {
+    /** Wraps a connection of the target. */
+    public Connection wrap(Connection connection) {
         return (Connection) proxy(ConnectionProxy.class, (self, method, arguments) -> {
             if (method.getName().equals("getTargetConnection")) {
                 return connection;

@@ -38,7 +38,8 @@ class EnlistingPostProcessorTest {
 
     @Test
     void participatingDataSourceIsRegisteredBeforeItIsExposed() {
-        assertThat(postProcess(server, "orders")).isInstanceOf(EnlistingDataSource.class);
+        assertThat(TypedDataSource.untyped((DataSource) postProcess(server, "orders")))
+                .isInstanceOf(EnlistingDataSource.class);
 
         verify(dataSources).register("orders", server, DataSourceRole.PARTICIPATING);
         enlistmentStatus.markExcluded("reports");
@@ -93,7 +94,8 @@ class EnlistingPostProcessorTest {
     void embeddedDataSourceRefusesWorkAndIsNotUsedInPhaseTwo() {
         DataSource embedded = new DriverManagerDataSource("jdbc:h2:mem:post-processor", "sa", "");
 
-        assertThat(postProcess(embedded, "tests")).isInstanceOf(RefusingDataSource.class);
+        assertThat(TypedDataSource.untyped((DataSource) postProcess(embedded, "tests")))
+                .isInstanceOf(RefusingDataSource.class);
 
         verifyNoInteractions(dataSources);
     }
@@ -104,7 +106,8 @@ class EnlistingPostProcessorTest {
         DataSource proxy = new DelegatingDataSource();
 
         assertThat(postProcess(proxy, "tenant")).isSameAs(proxy);
-        assertThat(postProcess(server, "scopedTarget.tenant")).isInstanceOf(EnlistingDataSource.class);
+        assertThat(TypedDataSource.untyped((DataSource) postProcess(server, "scopedTarget.tenant")))
+                .isInstanceOf(EnlistingDataSource.class);
 
         verify(dataSources).register("tenant", proxy, DataSourceRole.ENLISTED_BY_TARGET);
         verify(dataSources).register("tenant", server, DataSourceRole.PARTICIPATING);
