@@ -252,9 +252,11 @@ abstract class JoinedStatementsContract {
     }
 
     @Test
-    void sessionChangeIsRefused() {
-        assertThatThrownBy(() ->
-                        service.global(() -> jdbc.execute(service.postgres ? "set search_path = second" : "use mysql")))
+    void sessionChangeThatCannotBeRepeatedIsRefused() {
+        assertThatThrownBy(() -> service.global(() -> jdbc.execute(
+                        service.postgres
+                                ? "set session characteristics as transaction read only"
+                                : "set @n = row_count()")))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("would change the session");
     }
@@ -341,7 +343,8 @@ abstract class JoinedStatementsContract {
 
     @Test
     void commentDoesNotHideASessionChange() {
-        assertThatThrownBy(() -> service.global(() -> service.jdbc.execute("/* c */ SET ROLE NONE")))
+        assertThatThrownBy(() -> service.global(
+                        () -> service.jdbc.execute("/* c */ SET SESSION transaction_isolation = DEFAULT")))
                 .isInstanceOf(BranchRefusedException.class);
     }
 

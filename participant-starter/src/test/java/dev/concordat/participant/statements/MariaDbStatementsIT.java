@@ -62,6 +62,13 @@ class MariaDbStatementsIT {
     }
 
     @Nested
+    class TenantsCases extends TenantsContract {
+        TenantsCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class RoutingCases extends RoutingContract {
         RoutingCases() {
             super(service);

@@ -69,6 +69,13 @@ class PostgresStatementsIT {
     }
 
     @Nested
+    class TenantsCases extends PostgresTenantsContract {
+        TenantsCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class RoutingCases extends RoutingContract {
         RoutingCases() {
             super(service);

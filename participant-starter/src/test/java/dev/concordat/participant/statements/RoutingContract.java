@@ -10,7 +10,6 @@ import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +21,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -151,18 +149,7 @@ abstract class RoutingContract {
         String query = service.postgres
                 ? "select pg_backend_pid() || current_setting('search_path')"
                 : "select concat(connection_id(), database())";
-        List<Connection> connections = new ArrayList<>();
-        try {
-            while (connections.size() < service.mainPool.getMaximumPoolSize()) {
-                connections.add(service.mainPool.getConnection());
-            }
-            return connections.stream()
-                    .map(connection -> new JdbcTemplate(new SingleConnectionDataSource(connection, true)))
-                    .map(jdbc -> String.valueOf(jdbc.queryForObject(query, String.class)))
-                    .toList();
-        } finally {
-            connections.forEach(JdbcUtils::closeConnection);
-        }
+        return service.queryEachSession(query);
     }
 
     private void addToHidden(String name) {

@@ -84,6 +84,30 @@ abstract class SessionLocksContract {
         assertReleasedByTheCallback();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockOutlivesTheVoteOfASessionThatWasChanged(boolean byJdbc) throws Exception {
+        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        caller.call(() -> service.local.executeWithoutResult(status -> {
+            if (byJdbc) {
+                service.jdbc.execute((Connection connection) -> {
+                    connection.setCatalog(connection.getCatalog());
+                    return true;
+                });
+            }
+            service.jdbc.execute(service.postgres ? "set lock_timeout = 4321" : "set lock_wait_timeout = 4321");
+            lockAndWrite(service.jdbc);
+        }));
+        service.inDoubt().forEach(service.bean(Databases.class).resource()::vote);
+        assertThat(isFree(key)).isFalse();
+
+        caller.commit();
+
+        assertReleasedByTheCallback();
+        assertThat(service.queryEachSession(service.postgres ? "show lock_timeout" : "select @@lock_wait_timeout"))
+                .noneMatch(value -> value.startsWith("4321"));
+    }
+
     @Test
     void laterEarlyBranchReleasesTheLockOfAnEarlierOne() throws Exception {
         service.new Caller(false, PrepareMode.ON_RETURN).call(() -> {

@@ -53,8 +53,10 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -300,6 +302,22 @@ final class StatementsService implements AutoCloseable {
     /** Returns connections that the starter does not see. */
     JdbcTemplate plain(String schema) {
         return new JdbcTemplate(JdbcFixture.dataSource(Objects.requireNonNull(schemas.get(schema))));
+    }
+
+    /** Fills the main pool, and returns the value of the query in each session. */
+    List<String> queryEachSession(String query) throws SQLException {
+        List<Connection> connections = new ArrayList<>();
+        try {
+            while (connections.size() < mainPool.getMaximumPoolSize()) {
+                connections.add(mainPool.getConnection());
+            }
+            return connections.stream()
+                    .map(connection -> new JdbcTemplate(new SingleConnectionDataSource(connection, true)))
+                    .map(jdbc -> String.valueOf(jdbc.queryForObject(query, String.class)))
+                    .toList();
+        } finally {
+            connections.forEach(JdbcUtils::closeConnection);
+        }
     }
 
     List<String> committed(String schema) {

@@ -17,11 +17,13 @@ import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
+import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
+import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
@@ -66,11 +68,13 @@ class ParticipantAutoConfiguration {
                 Exclusions.of(environment),
                 dataSources::getObject,
                 new BranchEnlistment(
-                        settings::getObject,
-                        databases::getObject,
-                        callbacks::getObject,
-                        outsideWrites::getObject,
-                        IndependentPackagesProperties.read(environment)),
+                                settings::getObject,
+                                databases::getObject,
+                                callbacks::getObject,
+                                outsideWrites::getObject,
+                                IndependentPackagesProperties.read(environment))
+                        .declareSettings(
+                                SessionSettingsProperties.read(environment).sessionSettings()),
                 enlistmentStatus);
     }
 
@@ -157,6 +161,7 @@ class ParticipantAutoConfiguration {
                         properties.participant().maxSilence(),
                         XaNameProperties.isSet(environment)));
         dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
+        dataSources.setSourceCheck(new SessionSettingsCheck(SessionSettingsProperties.read(environment))::check);
         return dataSources;
     }
 

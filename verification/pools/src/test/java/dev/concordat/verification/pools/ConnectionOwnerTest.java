@@ -80,6 +80,7 @@ class ConnectionOwnerTest {
                         "MySqlReadOnlySession",
                         "MySqlTableSql",
                         "MySqlTccStore",
+                        "MySqlVariables",
                         "PostgresDriver",
                         "PostgresReadOnlySession",
                         "PostgresTableSql",

@@ -35,6 +35,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.postgresql.PGConnection;
@@ -208,5 +209,10 @@ public final class ConversationFixture implements ApplicationConnection {
     @Override
     public void returnToPool() {
         sent.add("give back");
+    }
+
+    @Override
+    public Map<String, String> variableValues() {
+        return Map.of();
     }
 }

@@ -187,19 +187,21 @@ class XaSessionProfileIT {
     }
 
     @Test
-    void workOnASessionThatSqlHasChangedIsRefused() throws SQLException {
+    void useBeforeTheLocalTransactionChoosesTheBranch() throws SQLException {
         call("1", connection -> write(connection, "a"));
         ConnectionCallback<Boolean> work = connection -> {
             JdbcFixture.execute(connection, "use " + TENANT);
             connection.setAutoCommit(false);
             write(connection, "b");
+            connection.commit();
             return true;
         };
         BranchKey second = key.withBranch(new BranchId("2"));
 
-        assertThatThrownBy(() -> XaFixture.call(second, PrepareMode.ON_REQUEST, () -> fixture.jdbc.execute(work)))
-                .isInstanceOf(BranchRefusedException.class)
-                .hasMessageContaining("SET by SQL");
+        XaFixture.call(second, PrepareMode.ON_REQUEST, () -> fixture.jdbc.execute(work));
+
+        commit(2);
+        assertThat(tenantNotes()).containsExactly("b");
     }
 
     /** The transaction keeps the level with which it began, whatever the session's variable is by then. */

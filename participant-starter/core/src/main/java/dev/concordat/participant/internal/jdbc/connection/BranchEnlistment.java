@@ -18,6 +18,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
@@ -31,8 +32,11 @@ import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -50,6 +54,7 @@ public final class BranchEnlistment {
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
     private final LockWarnings lockWarnings = new LockWarnings();
     private boolean beginsHeld = true;
+    private Set<String> declaredSettings = Set.of();
     private volatile boolean schemaPrecedesScope;
 
     /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
@@ -71,7 +76,29 @@ public final class BranchEnlistment {
         BranchEnlistment copy =
                 new BranchEnlistment(settings, databases, callbacks, outsideWrites, independentPackages);
         copy.beginsHeld = false;
+        copy.declaredSettings = declaredSettings;
         return copy;
+    }
+
+    /** Declares the variables that identify a tenant, and returns this. Must precede the first connection. */
+    public BranchEnlistment declareSettings(Set<String> names) {
+        declaredSettings = Set.copyOf(names);
+        return this;
+    }
+
+    Set<String> declaredSettings() {
+        return declaredSettings;
+    }
+
+    /** Queries the declared variables that the connection's product has, if any. */
+    Map<String, String> readDeclaredSettings(Connection connection) throws SQLException {
+        if (declaredSettings.isEmpty()) {
+            return Map.of();
+        }
+        SessionVariables variables = driver(connection).variables();
+        Set<String> names =
+                declaredSettings.stream().filter(variables::isCustom).collect(Collectors.toSet());
+        return names.isEmpty() ? Map.of() : variables.read(connection, names);
     }
 
     boolean beginsHeld() {
@@ -135,7 +162,7 @@ public final class BranchEnlistment {
         return BranchScope.current().map(this::mayHold).orElse(schemaPrecedesScope);
     }
 
-    /** Records that a conversation has met a connection whose schema was chosen before it began, as under open-in-view. */
+    /** Records that a conversation has met a connection whose schema or variables were chosen before it began, as under open-in-view. */
     void recordSchemaBeforeScope() {
         schemaPrecedesScope = true;
     }
@@ -233,16 +260,34 @@ public final class BranchEnlistment {
         HeldTransactions held = location.held();
         Place free = held.tryTakePlace(scope).orElse(null);
         if (free == null && target.isReplaceable()) {
-            try (Place place = PlaceWaits.withoutConnection(scope, held, target)) {
-                Location.Found replacement = requireFound(scope, locate(target));
-                if (!replacement.database().equals(location.database())) {
-                    throw PlaceWaits.rerouted(scope);
-                }
-                return beginInPlace(scope, replacement, target);
-            }
+            return beginAfter(() -> held.awaitPlace(scope, false), scope, location, target);
         }
         try (Place place = free == null ? held.awaitPlace(scope, true) : free) {
-            return beginInPlace(scope, location, target);
+            int branches = held.branchCount(scope.transaction());
+            if (branches == 0
+                    || held.holds(scope.transaction(), target)
+                    || held.admission().tryHoldFurther(scope, branches)
+                    || !target.isReplaceable()) {
+                return beginInPlace(scope, location, target);
+            }
+            // Otherwise transactions with several tenants could take the whole pool, and none could finish.
+            Supplier<Place> wait = () -> {
+                held.admission().awaitFurther(scope, branches);
+                return Place.NONE;
+            };
+            return beginAfter(wait, scope, location, target);
+        }
+    }
+
+    private HeldWork beginAfter(
+            Supplier<Place> wait, BranchScope scope, Location.Found location, TargetConnection target)
+            throws SQLException {
+        try (Place place = PlaceWaits.withoutConnection(scope, target, wait)) {
+            Location.Found replacement = requireFound(scope, locate(target));
+            if (!replacement.database().equals(location.database())) {
+                throw PlaceWaits.rerouted(scope);
+            }
+            return beginInPlace(scope, replacement, target);
         }
     }
 

@@ -6,11 +6,14 @@ import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,9 @@ final class ConnectionRoute {
     private @Nullable PoolProfiles poolProfiles;
     private @Nullable DirectPool pool;
     private SessionState session = SessionState.INITIAL;
+
+    /** Whether SQL has changed a part of the profile, which then differs from that of the pool's other connections. */
+    private boolean hasOwnProfile;
 
     /** Where the connection led when it last joined a held transaction. */
     private Location.@Nullable Found location;
@@ -43,10 +49,10 @@ final class ConnectionRoute {
         return pool != null && pool.isReadOnly();
     }
 
-    /** Returns the pool if all its connections lead where this one does. */
+    /** Returns the pool, unless it may route. */
     @Nullable
-    DirectPool unchangedPool() {
-        return session.isSet() ? null : pool;
+    DirectPool pool() {
+        return pool;
     }
 
     SessionState session() {
@@ -61,14 +67,34 @@ final class ConnectionRoute {
         change(session.withCatalog(catalog));
     }
 
-    /** Records a change of session state by SQL. */
+    /** Records that SQL has changed these variables. */
+    void recordVariables(Set<String> names) {
+        if (names.contains(SessionVariables.SCHEMA)) {
+            session = session.withSchema(null).withCatalog(null);
+        }
+        expectVariables(names);
+    }
+
+    /** Records that SQL may change these variables. */
+    void expectVariables(Set<String> names) {
+        if (names.contains(SessionVariables.SCHEMA)
+                || names.contains(SessionVariables.ROLE)
+                || !Collections.disjoint(names, enlistment.declaredSettings())) {
+            hasOwnProfile = true;
+            profile = null;
+        }
+    }
+
+    /** Records a change of session state by SQL that cannot be repeated. */
     void markSessionModified() {
         change(session.asModified());
     }
 
     private void change(SessionState changed) {
-        session = changed;
-        profile = null;
+        if (changed.modified() || !changed.equals(session)) {
+            session = changed;
+            profile = null;
+        }
     }
 
     Location.@Nullable Found location() {
@@ -82,7 +108,7 @@ final class ConnectionRoute {
     /** Records that the connection has joined a held transaction, as the next one of its pool would. */
     void recordJoin(TransactionId transaction, Location.Found found, SqlRules rules) {
         location = found;
-        if (pool != null && profile != null && !session.isSet()) {
+        if (pool != null && profile != null && !session.isSet() && !hasOwnProfile) {
             pool.record(new DirectPool.Join(transaction, found, profile, rules));
         }
     }
@@ -116,7 +142,7 @@ final class ConnectionRoute {
             throws SQLException {
         SessionProfile known = transaction.equals(profiledIn) ? profile : null;
         if (known == null) {
-            known = poolProfiles == null || session.modified()
+            known = poolProfiles == null || session.modified() || hasOwnProfile
                     ? query.run()
                     : poolProfiles.get(transaction, session, query);
             profile = known;
@@ -147,12 +173,12 @@ final class ConnectionRoute {
                         && enlistment
                                 .driver(replacement)
                                 .profile(replacement)
-                                .schema()
-                                .equals(profile.schema());
+                                .withSettings(enlistment.readDeclaredSettings(replacement))
+                                .hasSameTenant(profile);
         if (!same) {
             throw new SQLException(
                     "A conversation has taken over this connection, and its DataSource now leads to another"
-                            + " database or schema. Keep the routing key until the connection is closed, or get a new connection."
+                            + " database or schema, or to another tenant. Keep the routing key until the connection is closed, or get a new connection."
                             + " With JPA, set spring.jpa.open-in-view=false");
         }
     }

@@ -83,15 +83,17 @@ final class ConnectionTransaction {
 
     /** Begins work in the held transaction, and switches to its connection. */
     HeldWork beginHeld(BranchScope scope, Work<Location> location) throws SQLException {
+        target.variables().capture();
         HeldWork work = enlistment.beginHeld(scope, location, target);
+        work.requireVariables(target.variableValues(), target.variables()::putAll);
         guard.switchTo(work.borrowed(), new Attachment.Held());
         state = new ConnectionState.Held(work, state.unenlisted());
         return work;
     }
 
-    /** Like {@link #beginHeld}, until {@link #endStatement}. */
-    HeldWork beginStatement(BranchScope scope, Work<Location> location) throws SQLException {
-        if (!connection().getAutoCommit()) {
+    /** Like {@link #beginHeld}, until {@link #endStatement}. {@code executes} is false if a statement is only created. */
+    HeldWork beginStatement(BranchScope scope, Work<Location> location, boolean executes) throws SQLException {
+        if (executes && !connection().getAutoCommit()) {
             state = new ConnectionState.Unenlisted(false, scope);
         }
         guard.disable();

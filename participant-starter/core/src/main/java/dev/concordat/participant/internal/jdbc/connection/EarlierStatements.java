@@ -23,10 +23,10 @@ final class EarlierStatements {
         }
     }
 
-    /** Whether later statements may depend on a setting that one of these has made. */
+    /** Whether later statements may depend on a setting of these that cannot be repeated. */
     boolean mayHaveChangedSession(SqlRules rules) {
         return incomplete
                 || statements.stream()
-                        .anyMatch(sql -> rules.traits(sql).setsSessionState() || rules.precedesTransaction(sql));
+                        .anyMatch(sql -> rules.traits(sql).variableChange().opaque() || rules.precedesTransaction(sql));
     }
 }

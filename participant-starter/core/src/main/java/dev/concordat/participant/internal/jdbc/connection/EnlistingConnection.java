@@ -18,9 +18,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
@@ -36,18 +38,23 @@ public final class EnlistingConnection extends InterceptingConnection implements
     private final StatementRouter router;
     private final StatementInterceptor interceptor;
     private volatile Place reserved = Place.NONE;
+    private Consumer<Map<String, String>> laterConnections = values -> {};
 
     /**
      * {@code replacements} is used after the connection has been transferred to a held transaction. It supplies a lazy
      * connection with the same DataSource and login.
      */
     public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
-        this(delegate, enlistment, (Replacements) locks -> replacements.get());
+        this(delegate, enlistment, (locks, setUp) -> replacements.get());
     }
 
     EnlistingConnection(Connection delegate, BranchEnlistment enlistment, Replacements replacements) {
         SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment, this::isEnlisted);
-        this.target = new TargetConnection(guard, enlistment, locks -> FilterBypass.wrap(replacements.get(locks)));
+        this.target = new TargetConnection(
+                guard,
+                enlistment,
+                (locks, setUp) -> FilterBypass.wrap(
+                        replacements.get(locks, fetched -> setUp.applyTo(FilterBypass.wrap(fetched)))));
         UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target::expectRejection);
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
@@ -90,6 +97,14 @@ public final class EnlistingConnection extends InterceptingConnection implements
         target.onUse();
     }
 
+    /** Takes over the variables that earlier connections of the call have left, and leaves its own to {@code later}. */
+    void shareVariables(Map<String, String> earlier, Consumer<Map<String, String>> later) throws SQLException {
+        laterConnections = later;
+        if (!earlier.isEmpty()) {
+            target.variables().inherit(earlier);
+        }
+    }
+
     /** See {@link TargetConnection#defer}. */
     void defer(DirectPool.Join join) {
         target.defer(join);
@@ -103,6 +118,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void commit() throws SQLException {
         try (Place place = reserved) {
+            target.variables().markUsed();
             router.beforeCommit();
             transaction.commit();
         }
@@ -111,6 +127,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void rollback() throws SQLException {
         try (Place place = reserved) {
+            target.variables().markUsed();
             transaction.rollback();
         }
     }
@@ -118,7 +135,19 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void close() throws SQLException {
         try (Place place = reserved) {
-            transaction.close();
+            try {
+                leaveVariables();
+            } finally {
+                transaction.close();
+            }
+        }
+    }
+
+    private void leaveVariables() throws SQLException {
+        Map<String, String> left = target.variables().close();
+        if (!left.isEmpty()) {
+            target.restoreOnClose();
+            laterConnections.accept(left);
         }
     }
 
@@ -163,6 +192,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         transaction.snapshot().beforeSchemaChange();
         super.setSchema(schema);
         target.route().recordSchema(schema);
+        target.variables().onSchemaSetter();
     }
 
     @Override
@@ -174,6 +204,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
             super.setCatalog(catalog);
         }
         target.route().recordCatalog(catalog);
+        target.variables().onSchemaSetter();
     }
 
     @Override

@@ -14,7 +14,10 @@ import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.io.Closeable;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -29,6 +32,10 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
     private final boolean plainPool;
     private final PoolProfiles profiles = new PoolProfiles();
     private final @Nullable DirectPool directPool;
+
+    /** See {@link ConnectionVariables#close}. */
+    private final Map<BranchScope, Map<String, String>> leftVariables =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Wraps a DataSource that is not a bean. */
     public EnlistingDataSource(DataSource target, BranchEnlistment enlistment) {
@@ -68,7 +75,9 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         Place place = name == null ? Place.NONE : PlaceWaits.beforeBorrowing(enlistment, name);
         boolean kept = false;
         try {
-            DirectPool.Join join = direct == null
+            Map<String, String> variables =
+                    BranchScope.current().map(leftVariables::get).orElse(Map.of());
+            DirectPool.Join join = direct == null || !variables.isEmpty()
                     ? null
                     : BranchScope.current()
                             .flatMap(scope -> direct.findJoin(scope.transaction()))
@@ -83,6 +92,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
             if (join != null) {
                 enlisting.defer(join);
             }
+            setUp(borrowed, unused -> enlisting.shareVariables(variables, this::leaveVariables));
             enlisting.keepUntilTransactionEnds(place);
             kept = true;
             return enlisting;
@@ -90,6 +100,21 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
             if (!kept) {
                 place.close();
             }
+        }
+    }
+
+    private void leaveVariables(Map<String, String> values) {
+        BranchScope.current().ifPresent(scope -> leftVariables.put(scope, values));
+    }
+
+    /** Returns the connection, or discards it if the set-up fails. */
+    private static Connection setUp(Connection connection, TargetConnection.SetUp setUp) throws SQLException {
+        try {
+            BorrowedConnection.cleanUp(connection, () -> setUp.applyTo(connection));
+            return connection;
+        } catch (SQLException | RuntimeException e) {
+            JdbcUtils.closeConnection(connection);
+            throw e;
         }
     }
 
@@ -139,7 +164,10 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         EnlistingConnection enlisting = new EnlistingConnection(
                 connection,
                 enlistment,
-                locks -> lazy(() -> BorrowedConnection.restoring(orFromPool(locks.borrow(true), pool)), true, direct));
+                (locks, setUp) -> lazy(
+                        () -> setUp(BorrowedConnection.restoring(orFromPool(locks.borrow(true), pool)), setUp),
+                        true,
+                        direct));
         enlisting.onBorrow(() -> plainPool || PoolInternals.closesPooledConnection(connection), poolProfiles, direct);
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {

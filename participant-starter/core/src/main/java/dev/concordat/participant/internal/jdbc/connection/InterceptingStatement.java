@@ -14,6 +14,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.JdbcUtils;
 
@@ -28,6 +30,9 @@ final class InterceptingStatement implements InvocationHandler {
     private final @Nullable String sql;
     private final @Nullable StatementRecipe recipe;
 
+    /** Null unless a parameter may name a variable that the statement sets. */
+    private final @Nullable Map<Integer, @Nullable Object> parameters;
+
     /** Another thread may cancel it. */
     private volatile Statement delegate;
 
@@ -37,16 +42,15 @@ final class InterceptingStatement implements InvocationHandler {
     private @Nullable ResultSet inspected;
 
     private InterceptingStatement(
-            EnlistingConnection connection,
-            Statement delegate,
-            @Nullable String sql,
-            @Nullable StatementRecipe recipe) {
+            EnlistingConnection connection, Statement delegate, @Nullable String sql, @Nullable StatementRecipe recipe)
+            throws SQLException {
         this.connection = connection;
         this.interceptor = connection.interceptor();
         this.delegate = delegate;
         this.createdOn = connection.delegate();
         this.sql = sql;
         this.recipe = recipe;
+        this.parameters = sql != null && interceptor.rules().maySetVariableByFunction(sql) ? new HashMap<>() : null;
     }
 
     /**
@@ -60,7 +64,8 @@ final class InterceptingStatement implements InvocationHandler {
             EnlistingConnection connection,
             S delegate,
             @Nullable String sql,
-            @Nullable StatementRecipe recipe) {
+            @Nullable StatementRecipe recipe)
+            throws SQLException {
         return type.cast(Proxy.newProxyInstance(
                 InterceptingStatement.class.getClassLoader(),
                 new Class<?>[] {type},
@@ -117,7 +122,7 @@ final class InterceptingStatement implements InvocationHandler {
     /** {@code writes} is true if a first execution in read-only mode has shown that the statement must join. */
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments, boolean writes)
             throws Throwable {
-        String text = firstArgument(arguments) instanceof String given ? given : sql;
+        String text = firstArgument(arguments) instanceof String given ? given : preparedSql();
         inspected = null;
         if (isMovable()) {
             // An execution closes the earlier results, so they need their connection no longer.
@@ -156,6 +161,10 @@ final class InterceptingStatement implements InvocationHandler {
         } catch (SQLException e) {
             throw recordIfDisconnected(e);
         }
+    }
+
+    private @Nullable String preparedSql() throws SQLException {
+        return sql == null || parameters == null ? sql : interceptor.rules().withParameters(sql, parameters);
     }
 
     /** A dead connection can fail before its branch exists, and a lazy one is borrowed only by its first statement. */
@@ -261,6 +270,9 @@ final class InterceptingStatement implements InvocationHandler {
         Object result = call(delegate, method, arguments);
         if (recipe != null) {
             recipe.record(method, arguments);
+        }
+        if (parameters != null && arguments != null && arguments.length > 1 && arguments[0] instanceof Integer index) {
+            parameters.put(index, arguments[1]);
         }
         return result;
     }

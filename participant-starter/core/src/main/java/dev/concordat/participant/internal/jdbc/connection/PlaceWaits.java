@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The two points at which a conversation waits for its place in a database. It keeps no connection at either. */
@@ -42,11 +43,11 @@ final class PlaceWaits {
     }
 
     /** Returns the application's connection to its pool, waits, and continues on another with the same settings. */
-    static Place withoutConnection(BranchScope scope, HeldTransactions held, TargetConnection target)
+    static Place withoutConnection(BranchScope scope, TargetConnection target, Supplier<Place> wait)
             throws SQLException {
         ConnectionSettings settings = ConnectionSettings.of(target.borrowed());
         target.returnToPool();
-        Place place = held.awaitPlace(scope, false);
+        Place place = wait.get();
         boolean replaced = false;
         try {
             replaced = settings.applyTo(target.borrowed());

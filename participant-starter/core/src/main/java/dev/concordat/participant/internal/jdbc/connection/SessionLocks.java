@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.LockingSession;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.PendingCallbacks;
@@ -23,6 +24,7 @@ final class SessionLocks implements PendingCallbacks.Resource {
     /** Whether the current session has locked outside a branch. That is left to the application, until a branch interferes. */
     private boolean lockedOutsideBranch;
 
+    private volatile boolean staysInOtherSchema;
     private boolean closed;
 
     SessionLocks(SessionGuard guard, ConnectionRoute route, BranchEnlistment enlistment) {
@@ -43,7 +45,7 @@ final class SessionLocks implements PendingCallbacks.Resource {
     }
 
     private @Nullable Connection lend(@Nullable DirectPool pool) throws SQLException {
-        DirectPool own = route.unchangedPool();
+        DirectPool own = lendingPool();
         if (own == null && BranchScope.current().isEmpty()) {
             // The callback may need another database or schema, and must not wait for a pool that such sessions have
             // emptied.
@@ -84,17 +86,31 @@ final class SessionLocks implements PendingCallbacks.Resource {
 
     private void keepCurrentSession() throws SQLException {
         LockingSession session = guard.borrowed().markLocking(guard.rules().releaseSessionLocks());
+
+        checkSchema();
         if (sessions.addIfAbsent(session)) {
             session.addOwner();
         }
         BranchScope.current().ifPresent(scope -> {
             scope.pendingCallbacks().keep(this);
             session.keepForCallbacks(scope);
-            if (route.unchangedPool() != null) {
+            if (lendingPool() != null) {
                 // A later local transaction may release the lock.
                 scope.pendingCallbacks().awaitEndOf(scope);
             }
         });
+    }
+
+    /** Returns the pool whose borrowers can use the sessions; null if those may lead to another database or schema. */
+    private @Nullable DirectPool lendingPool() {
+        return staysInOtherSchema ? null : route.pool();
+    }
+
+    private void checkSchema() {
+        BorrowedConnection current = guard.borrowed();
+        if (current.lockingSession() != null && route.session().hasSchema() && !current.restoresSchema()) {
+            staysInOtherSchema = true;
+        }
     }
 
     @Override
@@ -111,6 +127,7 @@ final class SessionLocks implements PendingCallbacks.Resource {
     void close() {
         if (!closed) {
             closed = true;
+            checkSchema();
             sessions.forEach(LockingSession::removeOwner);
         }
     }

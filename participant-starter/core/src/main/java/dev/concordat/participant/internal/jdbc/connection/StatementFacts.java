@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.connection.StatementPlan.Fact;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import java.sql.SQLException;
@@ -62,6 +63,8 @@ final class StatementFacts implements StatementPlan.Facts {
             case AFTER_ROLLBACK -> detector.followsRollback(scope(), target.current());
             case QUERY -> !writes && (sql == null || target.rules().isPlainQuery(sql, enlistment::stores));
             case CHANGES_SESSION -> sql != null && changesSession(target.rules().traits(sql));
+            case SETS_UP_SESSION -> variableChange().standalone() && !target.isUnwrapped() && isBetweenTransactions();
+            case MAY_SET_UP_SESSION -> sql == null && isBetweenTransactions();
             case TAKES_LOCK ->
                 sql != null
                         && (target.rules().mayTakeAdvisoryLock(sql, enlistment::stores)
@@ -85,6 +88,19 @@ final class StatementFacts implements StatementPlan.Facts {
             case RESERVE_POOL -> !enlistment.beginsHeld();
             case AUTO_COMMIT_WRITES_ALLOWED -> !enlistment.blocksAutoCommitWrites();
         };
+    }
+
+    VariableChange variableChange() throws SQLException {
+        return target.variables().changeOf(sql);
+    }
+
+    /** Spring marks its transaction as active after it has borrowed the connection, and until it returns it. */
+    private boolean isBetweenTransactions() throws SQLException {
+        return test(Fact.AUTO_COMMIT)
+                || (test(Fact.JOINS_STATEMENTS)
+                        && !transaction.isIndependent()
+                        && !transaction.state().unenlisted().declared()
+                        && !TransactionSynchronizationManager.isActualTransactionActive());
     }
 
     private static boolean changesSession(SqlTraits traits) {

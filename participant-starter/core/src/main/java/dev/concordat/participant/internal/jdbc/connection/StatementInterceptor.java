@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
@@ -56,6 +57,10 @@ final class StatementInterceptor {
         return router.wouldJoinAsWrite();
     }
 
+    SqlRules rules() throws SQLException {
+        return guard.rules();
+    }
+
     boolean isGuarded() {
         return guard.isEnabled();
     }
@@ -64,8 +69,11 @@ final class StatementInterceptor {
         return transaction.snapshot().isImplicit();
     }
 
-    void onOpen(Statement statement) {
-        target.onOpen(statement);
+    /** Wrappers often leave the statement open with which they set their tenant. */
+    void onOpen(Statement statement) throws SQLException {
+        if (!target.variables().changeOf(lastSql).standalone()) {
+            target.onOpen(statement);
+        }
     }
 
     void onClose(Statement statement) {
@@ -111,6 +119,7 @@ final class StatementInterceptor {
         if (lastSql != null && branch != null) {
             lockWarnings.checkSnapshot(branch, driver.rules().traits(lastSql), guard.connection());
         }
+        target.variables().beforeStatement(lastSql);
         if (branch != null) {
             branch.beforeStatement(statement);
         } else if (scope.isEmpty()) {
@@ -133,6 +142,7 @@ final class StatementInterceptor {
 
     /** Called after a statement has succeeded. */
     void onSuccess(DriverView.State before, boolean written) throws SQLException {
+        target.variables().onSuccess();
         unenlisted.warnOfRequiresNew(written, lastSql);
         LocalBranch current = transaction.branch();
         if (current == null) {

@@ -26,6 +26,8 @@ final class StatementPlan {
         UNDECIDED,
         /** Outside any branch, under the service's policy for such writes. */
         PLAIN,
+        /** In the connection's own session and outside any transaction, because it only sets variables. */
+        SESSION_SET_UP,
         /** As a statement that commits immediately. */
         INDEPENDENT_STATEMENT,
         /** In a new local transaction that commits regardless of the global one. */
@@ -84,6 +86,10 @@ final class StatementPlan {
         /** The statement seems to leave nothing behind, such as a write or a lock. */
         QUERY,
         CHANGES_SESSION,
+        /** The statement only sets variables, and no local transaction is active, as on borrowing and closing. */
+        SETS_UP_SESSION,
+        /** The statement has no text yet, and no local transaction is active. */
+        MAY_SET_UP_SESSION,
         /** The statement may take a lock that read-only mode allows, such as an advisory lock. */
         TAKES_LOCK,
         /** The statement sets the characteristics of the next transaction. */
@@ -133,6 +139,12 @@ final class StatementPlan {
         }
         if (is(Fact.IN_EARLY_BRANCH) || is(Fact.IN_HELD_WORK)) {
             return inBranch(mayJoin);
+        }
+        if (is(Fact.IN_SCOPE) && is(Fact.SETS_UP_SESSION) && !is(Fact.IN_SNAPSHOT)) {
+            return isPreliminary() ? Placement.UNDECIDED : Placement.SESSION_SET_UP;
+        }
+        if (mayJoin && isPreliminary() && is(Fact.MAY_SET_UP_SESSION) && !isIndependent()) {
+            return is(Fact.HELD) ? Placement.HELD_STATEMENT : Placement.UNDECIDED;
         }
         if (mayJoin && isOutsideLocalTransaction() && joinsAlone()) {
             return is(Fact.AUTO_COMMIT) && is(Fact.CHANGES_SESSION)

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +134,7 @@ final class StatementRouter {
         return switch (StatementPlan.decide(operation, facts)) {
             case UNDECIDED -> setUp(facts, sql, () -> {});
             case PLAIN -> setUp(facts, sql, unenlisted::applyWritePolicy);
+            case SESSION_SET_UP -> setUpSession(facts, sql);
             case INDEPENDENT_STATEMENT -> setUp(facts, sql, unenlisted::allowAutoCommit);
             case INDEPENDENT_TRANSACTION ->
                 setUp(facts, sql, () -> transaction.beginIndependent(detector.refusesWrites()));
@@ -177,12 +179,28 @@ final class StatementRouter {
             target.recordStatement(sql);
             if (transaction.branch() == null
                     && facts.test(Fact.CONVERSATION)
-                    && guard.rules().traits(sql).setsSessionState()) {
+                    && guard.rules().traits(sql).variableChange().opaque()) {
                 target.route().markSessionModified();
             }
         }
         action.run();
         return NO_ACCESS;
+    }
+
+    private Access setUpSession(StatementFacts facts, @Nullable String sql) throws SQLException {
+        VariableChange change = facts.variableChange();
+        // A replacement need not have the schema or tenant that this statement replaces.
+        target.route().expectVariables(change.lasting());
+        setUp(facts, sql, change.resetsAll() ? guard::disable : () -> {}).close();
+        DriverView driver = guard.driver();
+        if (target.current().getAutoCommit() || driver.state() != DriverView.State.IDLE) {
+            return NO_ACCESS;
+        }
+        return () -> {
+            if (driver.state() == DriverView.State.OPEN) {
+                target.current().commit();
+            }
+        };
     }
 
     private void continueBranch(LocalBranch branch, @Nullable String sql) throws SQLException {
@@ -191,7 +209,7 @@ final class StatementRouter {
     }
 
     private Access join(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
-        HeldWork work = transaction.beginStatement(facts.scope(), facts::location);
+        HeldWork work = transaction.beginStatement(facts.scope(), facts::location, operation == Operation.EXECUTE);
         Access access = () -> transaction.endStatement(work);
         try {
             if (operation == Operation.EXECUTE) {

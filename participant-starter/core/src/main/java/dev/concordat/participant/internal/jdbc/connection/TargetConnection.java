@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnectio
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ final class TargetConnection implements ApplicationConnection {
     private final EarlierStatements statements = new EarlierStatements();
     private final ConnectionRoute route;
     private final SessionLocks locks;
+    private final ConnectionVariables variables;
     private final Set<Statement> openStatements = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     /** Connections that are no longer used, but whose result sets the application may still read. */
@@ -61,7 +64,13 @@ final class TargetConnection implements ApplicationConnection {
     /** Supplies a lazy connection, which prefers a session that has the application's locks to one of the pool. */
     @FunctionalInterface
     interface Replacements {
-        Connection get(SessionLocks locks) throws SQLException;
+        Connection get(SessionLocks locks, SetUp setUp) throws SQLException;
+    }
+
+    /** Runs when a replacement is fetched, in auto-commit mode. */
+    @FunctionalInterface
+    interface SetUp {
+        void applyTo(Connection fetched) throws SQLException;
     }
 
     /** What the connection's work in a held transaction consists of. */
@@ -74,6 +83,7 @@ final class TargetConnection implements ApplicationConnection {
     TargetConnection(SessionGuard guard, BranchEnlistment enlistment, Replacements replacements) {
         this.route = new ConnectionRoute(enlistment);
         this.locks = new SessionLocks(guard, route, enlistment);
+        this.variables = new ConnectionVariables(guard, route, enlistment);
         this.guard = guard;
         this.enlistment = enlistment;
         this.replacements = replacements;
@@ -81,7 +91,7 @@ final class TargetConnection implements ApplicationConnection {
 
     /** Switches to a connection that is fetched only for work outside the held transaction. */
     void switchToLazyConnection() throws SQLException {
-        BorrowedConnection replacement = new BorrowedConnection(replacements.get(locks));
+        BorrowedConnection replacement = new BorrowedConnection(replacements.get(locks, this::setUp));
         route.applyTo(replacement);
         replacement.setAutoCommit(unit == Unit.AUTO_COMMIT_STATEMENT);
         replacement.setReadOnly(readOnlyRequested);
@@ -92,6 +102,32 @@ final class TargetConnection implements ApplicationConnection {
                 replacement,
                 new Attachment.Lazy(() -> route.requireSame(replacement.connection()), new Attachment.Replacement()));
         openStatements.clear();
+    }
+
+    private void setUp(Connection fetched) throws SQLException {
+        if (session().hasSchema() && enlistment.expectsConversation()) {
+            rememberSchema(enlistment.driver(fetched), fetched);
+        }
+        variables.applyTo(borrowed(), fetched);
+    }
+
+    private void rememberSchema(DriverView driver, Connection connection) throws SQLException {
+        // A session's database is cached, and must not be that of its first tenant.
+        ConnectionMetadata unused = enlistment.metadata(connection);
+        borrowed().rememberSchema(driver, connection);
+    }
+
+    ConnectionVariables variables() {
+        return variables;
+    }
+
+    @Override
+    public Map<String, String> variableValues() {
+        return variables.values();
+    }
+
+    boolean isUnwrapped() {
+        return unwrapped;
     }
 
     /** Lets a connection that has not been borrowed yet join as an earlier one of its pool did. */
@@ -152,8 +188,8 @@ final class TargetConnection implements ApplicationConnection {
 
     /** If a conversation takes the connection over, the application's reset will reach only the replacement. */
     void beforeSchemaChange() throws SQLException {
-        if (isOwn() && !session().isSet() && enlistment.expectsConversation()) {
-            borrowed().rememberSchema(guard.driver());
+        if ((isOwn() || !isLazy()) && !session().hasSchema() && enlistment.expectsConversation()) {
+            rememberSchema(guard.driver(), current());
         }
     }
 
@@ -208,7 +244,8 @@ final class TargetConnection implements ApplicationConnection {
     private SessionProfile profile(TransactionId transaction, BorrowedConnection.Work<SessionProfile> query)
             throws SQLException {
         return route.profile(transaction, () -> {
-            SessionProfile profile = query.run();
+            Map<String, String> settings = enlistment.readDeclaredSettings(current());
+            SessionProfile profile = query.run().withSettings(settings);
             route.recordDefaultIsolation(requestedIsolation == 0 ? profile.isolation() : initialIsolation);
             return requestedIsolation() == 0 ? profile : profile.withoutIsolation();
         });
@@ -284,9 +321,9 @@ final class TargetConnection implements ApplicationConnection {
     /** Whether another connection of the pool would serve the application equally. */
     boolean isReplaceable() throws SQLException {
         return !unwrapped
-                && !session().isSet()
                 && openStatements.isEmpty()
                 && guard.driver().state() == DriverView.State.IDLE
+                && !session().survivesCloseOf(borrowed())
                 && !statements.mayHaveChangedSession(guard.driver().rules());
     }
 
@@ -323,13 +360,14 @@ final class TargetConnection implements ApplicationConnection {
     }
 
     private void replace() throws SQLException {
+        variables.capture();
         locks.beforeBranch();
         if (isOwn() && !session().modified() && session().survivesCloseOf(borrowed())) {
             enlistment.recordSchemaBeforeScope();
         }
         if (!isLazy() && (session().survivesCloseOf(borrowed()) || guard.isEnabled())) {
             // The calls that would undo this will reach the replacement.
-            borrowed().discardOnClose();
+            borrowed().markUnrestorable();
         }
         readOnlyRequested = isDeclaredReadOnly();
         switchToLazyConnection();

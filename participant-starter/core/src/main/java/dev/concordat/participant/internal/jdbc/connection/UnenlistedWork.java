@@ -95,7 +95,9 @@ final class UnenlistedWork {
             if (sql != null) {
                 guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
             }
-            guard.enable();
+            if (sql == null || !guard.isEnabled() || !guard.rules().traits(sql).onlyReportsLastResult()) {
+                guard.enable();
+            }
         }
     }
 

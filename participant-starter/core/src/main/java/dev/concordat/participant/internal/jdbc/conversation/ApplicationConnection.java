@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * The connection that the application acquired for a local transaction, which a held transaction may take over or
@@ -17,6 +18,9 @@ public interface ApplicationConnection {
 
     /** Returns the session state that the application has set. */
     SessionState session();
+
+    /** Returns the variables that the application has set by SQL. */
+    Map<String, String> variableValues();
 
     /** Returns where the connection's statements run. May query the server. */
     SessionProfile profile(TransactionId transaction) throws SQLException;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control for the held transactions of one database. A transaction needs a place before it may keep a
- * connection, and waits for one in a bounded queue. A transaction that has a place never waits. Thread-safe.
+ * connection, and waits for one in a bounded queue. A transaction that has a place waits only for a further
+ * connection. Thread-safe.
  */
 public final class HeldAdmission {
 
@@ -76,6 +77,28 @@ public final class HeldAdmission {
                 await(request, maxWait(scope.timeLeft(), keepsConnection || request.connections > 0));
             }
             return placeOf(scope.transaction());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether a transaction with a place may hold {@code count} connections beyond its first, without a wait. */
+    public boolean tryHoldFurther(BranchScope scope, int count) {
+        return locked(() -> places.tryHoldFurther(scope.transaction(), count, false));
+    }
+
+    /** Waits until it may. After the longest wait it proceeds anyway, because the connection may come from another pool. */
+    public void awaitFurther(BranchScope scope, int count) {
+        lock.lock();
+        try {
+            for (boolean overdue : List.of(false, true)) {
+                long remaining = maxWait(scope.timeLeft(), !overdue).toNanos();
+                while (!places.tryHoldFurther(scope.transaction(), count, overdue) && remaining > 0) {
+                    remaining = drained.awaitNanos(remaining);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } finally {
             lock.unlock();
         }

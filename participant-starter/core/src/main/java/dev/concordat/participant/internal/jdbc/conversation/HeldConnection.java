@@ -34,7 +34,7 @@ final class HeldConnection {
         this.connection = borrowed.connection();
         this.session = session;
         if (session.state().survivesCloseOf(borrowed)) {
-            borrowed.discardOnClose();
+            borrowed.markUnrestorable();
         }
     }
 

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +15,9 @@ final class HeldPlaces {
     private final HeldLimits limits;
     private final Map<TransactionId, Occupant> occupants = new HashMap<>();
     private final Map<TransactionOrigin, Integer> firstsByMethod = new HashMap<>();
+
+    /** The connections beyond the first that transactions hold for other tenants, in the order of their first such one. */
+    private final Map<TransactionId, Integer> further = new LinkedHashMap<>();
 
     private static final class Occupant {
 
@@ -45,10 +49,36 @@ final class HeldPlaces {
 
     /** Whether a transaction that holds this many connections elsewhere may have a place. */
     boolean hasRoomFor(TransactionOrigin method, int connections) {
+        if (!further.isEmpty() && heldConnections() >= limits.second()) {
+            return false;
+        }
         if (size() < limits.maxHeld(connections)) {
             return true;
         }
         return connections == 0 && (hasSpareFor(method) || (hasNoFirst() && size() < limits.second()));
+    }
+
+    /**
+     * Lets a transaction with a place hold this many further connections, if there is room. The earliest always may, so that it
+     * can finish. The others leave it the reserve, unless they are {@code overdue}: it may be waiting for their locks.
+     */
+    boolean tryHoldFurther(TransactionId transaction, int count, boolean overdue) {
+        if (limits.first() == limits.total()) {
+            // Such a limit does not reflect the size of the pool.
+            return true;
+        }
+        boolean admitted =
+                further.keySet().stream().findFirst().orElse(transaction).equals(transaction)
+                        || further.getOrDefault(transaction, 0) >= count
+                        || heldConnections() < (overdue ? limits.total() : limits.second());
+        if (admitted) {
+            further.merge(transaction, count, Math::max);
+        }
+        return admitted;
+    }
+
+    private int heldConnections() {
+        return size() + further.values().stream().mapToInt(Integer::intValue).sum();
     }
 
     /** A slow method takes all regular places, and must leave some to the others. */
@@ -90,6 +120,7 @@ final class HeldPlaces {
         Occupant occupant = occupant(transaction);
         if (--occupant.uses == 0) {
             occupants.remove(transaction);
+            further.remove(transaction);
             if (occupant.first) {
                 firstsByMethod.computeIfPresent(
                         occupant.scope.begunBy(), (method, count) -> count == 1 ? null : count - 1);

@@ -3,7 +3,10 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,8 @@ final class HeldSavepoints {
     private final BranchTransaction transaction;
     private final HeldConnection heldConnection;
     private final Predicate<String> inUse;
+    private final HeldVariables variables;
+    private final Map<String, Runnable> variableMarks = new HashMap<>();
     private volatile boolean begun;
 
     /** The savepoints that exist, from the outermost. Each is named after its depth. */
@@ -26,7 +31,12 @@ final class HeldSavepoints {
     private @Nullable String readOnlySavepoint;
 
     /** {@code inUse} is whether an active call or unit of work may still roll back to a savepoint. */
-    HeldSavepoints(BranchTransaction transaction, HeldConnection heldConnection, Predicate<String> inUse) {
+    HeldSavepoints(
+            BranchTransaction transaction,
+            HeldConnection heldConnection,
+            HeldVariables variables,
+            Predicate<String> inUse) {
+        this.variables = variables;
         this.inUse = inUse;
         this.transaction = transaction;
         this.heldConnection = heldConnection;
@@ -63,7 +73,12 @@ final class HeldSavepoints {
         String savepoint = "concordat_" + (stack.size() + 1);
         heldConnection.execute(
                 transaction.openBranch().conversation().savepoint(savepoint, replaces, readOnlySavepoint, readOnly));
+        if (readOnlySavepoint != null) {
+            // It has been set again.
+            variableMarks.put(readOnlySavepoint, variables.mark());
+        }
         stack.add(savepoint);
+        variableMarks.put(savepoint, variables.mark());
         readOnlySavepoint = readOnly ? savepoint : null;
         return savepoint;
     }
@@ -107,6 +122,7 @@ final class HeldSavepoints {
             Optional<String> sql = transaction.openBranch().conversation().endReadOnly(readOnlySavepoint);
             if (sql.isPresent()) {
                 heldConnection.execute(sql.get());
+                variableMarks.put(readOnlySavepoint, variables.mark());
             }
             readOnlySavepoint = null;
         }
@@ -115,6 +131,9 @@ final class HeldSavepoints {
     /** The savepoint is kept: a failed call rolls back to where its first unit of work began. */
     void rollBackTo(String savepoint) throws SQLException {
         heldConnection.execute("rollback to savepoint " + savepoint);
+        Objects.requireNonNull(variableMarks.get(savepoint)).run();
+        // The rollback may bring back a schema that other work had chosen.
+        heldConnection.session().verifiedSchemaChanges().set(0);
         stack.subList(stack.indexOf(savepoint) + 1, stack.size()).clear();
         readOnlySavepoint = null;
     }

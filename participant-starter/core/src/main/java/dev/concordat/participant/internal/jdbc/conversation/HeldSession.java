@@ -24,6 +24,7 @@ final class HeldSession {
     private final int isolation;
     private final int ordinal;
     private final AtomicInteger schemaChanges = new AtomicInteger();
+    private final AtomicInteger verifiedSchemaChanges = new AtomicInteger();
 
     /** {@code ordinal} distinguishes the sessions that one global transaction holds in one database. */
     HeldSession(SessionState state, SessionProfile profile, int isolation, int ordinal) {
@@ -63,6 +64,11 @@ final class HeldSession {
     /** Counts the statements that may have led the session to another schema than that of its profile. */
     AtomicInteger schemaChanges() {
         return schemaChanges;
+    }
+
+    /** The value of {@link #schemaChanges} at which the session last had the schema of its profile. */
+    AtomicInteger verifiedSchemaChanges() {
+        return verifiedSchemaChanges;
     }
 
     /**

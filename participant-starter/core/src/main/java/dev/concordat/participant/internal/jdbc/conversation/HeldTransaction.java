@@ -43,6 +43,7 @@ final class HeldTransaction {
 
     private final ConversationLock conversationLock;
     private final HeldSavepoints savepoints;
+    private final HeldVariables variables;
 
     /** The units of work whose callbacks wait for the outcome. Guarded by itself. */
     private final List<BranchKey> deferred = new ArrayList<>();
@@ -58,7 +59,8 @@ final class HeldTransaction {
         this.transaction = transaction;
         this.heldConnection = heldConnection;
         this.conversationLock = new ConversationLock(transaction);
-        this.savepoints = new HeldSavepoints(transaction, heldConnection, conversationLock::usesSavepoint);
+        this.variables = new HeldVariables(transaction, heldConnection);
+        this.savepoints = new HeldSavepoints(transaction, heldConnection, variables, conversationLock::usesSavepoint);
         this.deadline = System.nanoTime() + timeLeft.toNanos();
     }
 
@@ -76,6 +78,10 @@ final class HeldTransaction {
 
     String instance() {
         return manager.instance();
+    }
+
+    HeldVariables variables() {
+        return variables;
     }
 
     HeldSession session() {
@@ -211,10 +217,12 @@ final class HeldTransaction {
                 rollBackTo(work.savepoint());
                 throw failure.get();
             }
+            variables.beforeCommit(work.claim());
             savepoints.complete();
             kept = !work.isQuery();
         } finally {
             unlockConnection();
+            work.claim().end();
             conversationLock.release(work, kept);
         }
     }
@@ -227,6 +235,7 @@ final class HeldTransaction {
             rollBackTo(work.savepoint());
         } finally {
             unlockConnection();
+            work.claim().end();
             conversationLock.release(work, false);
         }
     }

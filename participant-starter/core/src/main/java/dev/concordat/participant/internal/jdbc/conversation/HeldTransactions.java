@@ -131,6 +131,10 @@ public final class HeldTransactions implements AutoCloseable {
         return open.containsKey(transaction);
     }
 
+    public int branchCount(TransactionId transaction) {
+        return branchesOf(transaction).size();
+    }
+
     /** Whether it holds one that statements on this connection would join. */
     public boolean holds(TransactionId transaction, ApplicationConnection connection) throws SQLException {
         return holds(transaction) && find(transaction, connection.profile(transaction)) != null;
@@ -143,13 +147,13 @@ public final class HeldTransactions implements AutoCloseable {
         return held == null ? inspection.apply(own) : held.inspect(own, inspection);
     }
 
-    /** A transaction has one branch for each schema and role that it uses in the database. */
+    /** A transaction has one branch for each profile that it uses in the database. */
     private List<HeldTransaction> branchesOf(TransactionId transaction) {
         return open.getOrDefault(transaction, List.of());
     }
 
     private @Nullable HeldTransaction find(TransactionId transaction, SessionProfile profile) {
-        return find(transaction, held -> held.session().profile().hasSameSchemaAndRole(profile));
+        return find(transaction, held -> held.session().profile().hasSameTenant(profile));
     }
 
     private @Nullable HeldTransaction find(TransactionId transaction, Predicate<HeldTransaction> condition) {
@@ -312,8 +316,10 @@ public final class HeldTransactions implements AutoCloseable {
         HeldSession session = HeldSession.of(applicationConnection, profile, ordinal);
         BorrowedConnection connection = applicationConnection.borrowed();
         BranchTransaction branchTransaction = factory.create();
-        return new HeldTransaction(
+        HeldTransaction held = new HeldTransaction(
                 this, branchTransaction, new HeldConnection(branchTransaction, connection, session), scope.timeLeft());
+        held.variables().begin(applicationConnection.variableValues());
+        return held;
     }
 
     /** Unregisters an ended transaction. Later calls are refused, unless it was abandoned. */

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -21,10 +22,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
 
 /**
  * One unit of work in a held transaction: a local transaction of the application, or a single statement outside one. Such
@@ -36,6 +41,7 @@ public final class HeldWork extends LocalBranch {
 
     private final HeldTransaction held;
     private final Kind kind;
+    private final HeldVariables.Claim claim;
     private final Thread thread = Thread.currentThread();
     private final Optional<LocalTransactions.LocalTransaction> local = LocalTransactions.innermost();
     private final List<Statement> statements = new ArrayList<>();
@@ -45,6 +51,7 @@ public final class HeldWork extends LocalBranch {
     private boolean rollsBackNext;
     private boolean usesSavepointNext;
     private int seenSchemaChanges;
+    private VariableChange changesNext = VariableChange.NONE;
 
     /** What the application has declared. */
     enum Kind {
@@ -57,6 +64,16 @@ public final class HeldWork extends LocalBranch {
         super(scope, id, held.transaction());
         this.held = held;
         this.kind = kind;
+        this.claim = new HeldVariables.Claim(scope);
+    }
+
+    /** Runs the work's statements with these variables. At its commit, {@code onChange} receives those that it has changed. */
+    public void requireVariables(Map<String, String> values, Consumer<Map<String, String>> onChange) {
+        claim.require(values, onChange);
+    }
+
+    HeldVariables.Claim claim() {
+        return claim;
     }
 
     boolean isReadOnly() {
@@ -137,9 +154,12 @@ public final class HeldWork extends LocalBranch {
             refuseStaleEntities();
             held.conversation().recordWrite(scope());
         }
-        if (traits.setsSessionState()) {
+        if (!traits.variableChange().equals(VariableChange.NONE)) {
+            changesNext = changesNext.and(traits.variableChange());
+        }
+        if (traits.setsSessionState() || traits.variableChange().opaque()) {
             // The change outlives the transaction.
-            borrowed().discardOnClose();
+            borrowed().markUnrestorable();
         }
         rollsBackNext |= traits.rollsBackToSavepoint();
         usesSavepointNext |= traits.usesSavepoint();
@@ -160,16 +180,26 @@ public final class HeldWork extends LocalBranch {
     /** Runs the application's change of the catalog, which outlives the transaction. */
     public void changeSchema(Sql.Action change) throws SQLException {
         runExclusively(() -> {
-            borrowed().discardOnClose();
-            seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
+            String before = borrowed().connection().getCatalog();
             change.run();
+            if (StringUtils.hasLength(before)) {
+                borrowed().rememberCatalog(before);
+            } else {
+                borrowed().markUnrestorable();
+            }
+            if (Objects.equals(before, borrowed().connection().getCatalog())
+                    && held.session().schemaChanges().get() == 0) {
+                return;
+            }
+            seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
         });
     }
 
     /** Refuses a statement that would run in the schema that other work has chosen. */
     private void requireOriginalSchema() throws SQLException {
         int changes = held.session().schemaChanges().get();
-        if (changes == seenSchemaChanges) {
+        if (changes == seenSchemaChanges
+                || changes == held.session().verifiedSchemaChanges().get()) {
             return;
         }
         runExclusively(() -> {
@@ -180,7 +210,7 @@ public final class HeldWork extends LocalBranch {
                 throw Refusals.schemaChangedByOtherWork(key().transaction(), expected, actual);
             }
         });
-        seenSchemaChanges = changes;
+        held.session().verifiedSchemaChanges().set(changes);
     }
 
     /**
@@ -189,6 +219,7 @@ public final class HeldWork extends LocalBranch {
      * nested work may still succeed during the wait for it.
      */
     public void onRollback() {
+        held.variables().onApplicationRollback();
         if (held.conversation().nestedCommitCount() != initialNestedCommits) {
             scope().branches()
                     .setRollbackOnly(
@@ -202,6 +233,7 @@ public final class HeldWork extends LocalBranch {
     /** Sets, releases or rolls back to a savepoint of the application. */
     public void runSavepointOperation(Sql.Action operation) throws SQLException {
         runExclusively(() -> {
+            held.variables().beforeStatement(claim, VariableChange.NONE);
             held.beforeApplicationSavepoint();
             operation.run();
         });
@@ -220,6 +252,7 @@ public final class HeldWork extends LocalBranch {
     @Override
     public void beforeStatement(Statement statement) throws SQLException {
         held.lockConnection(this);
+        applyVariables();
         if (usesSavepointNext) {
             usesSavepointNext = false;
             held.beforeApplicationSavepoint();
@@ -234,6 +267,17 @@ public final class HeldWork extends LocalBranch {
             held.unlockConnection();
             held.abort("it could not be started: " + e.getMessage());
             throw e;
+        }
+    }
+
+    private void applyVariables() throws SQLException {
+        try {
+            held.variables().beforeStatement(claim, changesNext);
+        } catch (SQLException | RuntimeException e) {
+            held.unlockConnection();
+            throw e;
+        } finally {
+            changesNext = VariableChange.NONE;
         }
     }
 

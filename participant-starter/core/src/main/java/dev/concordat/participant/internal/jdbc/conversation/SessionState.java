@@ -8,12 +8,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param schema the schema set by {@code setSchema}; null if none was set
  * @param catalog the catalog set by {@code setCatalog}; null if none was set
- * @param modified whether any state was set by SQL
+ * @param modified whether SQL has set state that cannot be repeated in another session
  */
 public record SessionState(
         @Nullable String schema, @Nullable String catalog, boolean modified) {
 
     public static final SessionState INITIAL = new SessionState(null, null, false);
+
+    public boolean hasSchema() {
+        return schema != null || catalog != null;
+    }
 
     public boolean isSet() {
         return !equals(INITIAL);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.dialect.PoolInternals;
 import dev.concordat.participant.internal.jdbc.dialect.PoolMember;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import java.sql.Connection;
@@ -87,6 +88,23 @@ public final class DataSourceChain {
             targets.putIfAbsent("default", defaultTarget);
         }
         return targets;
+    }
+
+    /** Whether code that may change a session, unobserved, lies between this DataSource and a pool. */
+    static boolean hasCustomWrapper(@Nullable DataSource dataSource) {
+        if (dataSource == null || enlists(dataSource)) {
+            return false;
+        }
+        if (!PoolInternals.isPlainPool(dataSource) && !PoolInternals.isFromSpringOrDriver(dataSource)) {
+            return true;
+        }
+        if (dataSource instanceof AbstractRoutingDataSource routing) {
+            return targets(routing).values().stream().anyMatch(DataSourceChain::hasCustomWrapper);
+        }
+        return hasCustomWrapper(
+                dataSource instanceof DelegatingDataSource wrapper
+                        ? wrapper.getTargetDataSource()
+                        : (DataSource) proxyTarget(dataSource));
     }
 
     /** Whether it chooses among several targets. */

@@ -40,6 +40,8 @@ public final class DataSourceRegistry implements DisposableBean {
     private final OptionalSources optional;
     private final DatabaseEntryStartup startup;
     private final Set<DatabaseEntry> verifiedEarly = new LinkedHashSet<>();
+    private final Map<String, DataSource> unchecked = new LinkedHashMap<>();
+    private BiConsumer<String, DataSource> sourceCheck = (name, source) -> {};
     private volatile boolean verified;
 
     /**
@@ -104,6 +106,7 @@ public final class DataSourceRegistry implements DisposableBean {
             }
             return;
         }
+        scheduleCheck(name, dataSource);
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
             if (!entries.isKnown(leaf)) {
                 addDatabase(source, leaf, source.equals(name) ? dataSource : null);
@@ -114,6 +117,7 @@ public final class DataSourceRegistry implements DisposableBean {
 
     /** Registers a source of a router. With {@code refuse}, it is one of the {@link OptionalSources}. */
     synchronized void registerRouted(String name, DataSource source, @Nullable Consumer<String> refuse) {
+        scheduleCheck(name, source);
         roles.put(name, DataSourceRole.PARTICIPATING);
         if (refuse == null) {
             optional.remove(source);
@@ -125,6 +129,19 @@ public final class DataSourceRegistry implements DisposableBean {
         }
         if (!entries.isKnown(source)) {
             addDatabase(name, source, null);
+        }
+    }
+
+    /** Sets a check of each participating DataSource, which runs after the migrations. */
+    public synchronized void setSourceCheck(BiConsumer<String, DataSource> check) {
+        sourceCheck = check;
+    }
+
+    private void scheduleCheck(String name, DataSource source) {
+        if (verified) {
+            sourceCheck.accept(name, source);
+        } else {
+            unchecked.put(name, source);
         }
     }
 
@@ -181,6 +198,8 @@ public final class DataSourceRegistry implements DisposableBean {
             startup.verify(entry);
         }
         startup.confirmReaders();
+        unchecked.forEach(sourceCheck);
+        unchecked.clear();
         entries.all().forEach(monitor::warnIfStandby);
         LOG.info("DataSources in global transactions, dataSources={}, databases={}", description(), databases.all());
     }

@@ -3,7 +3,13 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +32,13 @@ public final class BorrowedConnection implements AutoCloseable {
     private final Setting<Boolean> readOnly;
     private final Setting<Integer> isolation;
     private final Setting<Integer> networkTimeout;
-    private Sql.@Nullable Action schemaReset;
+
+    /** The latest comes first, because SQL and JDBC can both change the schema. */
+    private final Deque<Sql.Action> resets = new ArrayDeque<>(0);
+
+    private final Map<String, String> originals = new ConcurrentHashMap<>();
+    private boolean restoresSchema;
+    private volatile boolean unrestorable;
     private volatile @Nullable LockingSession locking;
     private volatile boolean discardOnClose;
     private boolean idle;
@@ -120,29 +132,77 @@ public final class BorrowedConnection implements AutoCloseable {
         connection.setSchema(schema);
     }
 
-    /** Reads the catalog and schema before the application changes them, so that {@link #close} can restore them. */
-    public void rememberSchema(DriverView driver) throws SQLException {
-        Optional<String> sql = driver.schemaResetSql(connection);
+    /**
+     * Reads the catalog and schema before the application changes them, so that {@link #close} can restore them.
+     *
+     * @param session the connection, or the target of a lazy one that is being fetched
+     */
+    public void rememberSchema(DriverView driver, Connection session) throws SQLException {
+        if (restoresSchema) {
+            return;
+        }
+        Optional<String> sql = driver.schemaResetSql(session);
         if (sql.isPresent()) {
-            schemaReset = () -> inAutoCommit(connection, () -> {
+            restoreSchemaBy(() -> inAutoCommit(connection, () -> {
                 Sql.execute(connection, sql.get());
                 return true;
-            });
+            }));
             return;
         }
         // A driver reports a schema only if that is its term for a database.
-        String catalog = connection.getCatalog();
-        String schema = connection.getSchema();
+        String catalog = session.getCatalog();
+        String schema = session.getSchema();
         if (StringUtils.hasLength(schema)) {
-            schemaReset = () -> connection.setSchema(schema);
+            restoreSchemaBy(() -> connection.setSchema(schema));
         } else if (StringUtils.hasLength(catalog)) {
-            schemaReset = () -> connection.setCatalog(catalog);
+            rememberCatalog(catalog);
         }
+    }
+
+    /** Makes {@link #close} return to this catalog, unless an earlier one is remembered. */
+    public void rememberCatalog(String catalog) {
+        if (!restoresSchema) {
+            restoreSchemaBy(() -> connection.setCatalog(catalog));
+        }
+    }
+
+    private void restoreSchemaBy(Sql.Action reset) {
+        restoresSchema = true;
+        resets.push(reset);
+    }
+
+    /** Makes {@link #close} restore these values, except where an earlier one is remembered. */
+    public void rememberVariables(SessionVariables variables, Map<String, String> values) {
+        Map<String, String> added = new HashMap<>(values);
+        added.keySet().removeAll(originals.keySet());
+        if (added.isEmpty()) {
+            return;
+        }
+        originals.putAll(added);
+        resets.push(() -> {
+            added.keySet().retainAll(originals.keySet());
+            if (!added.isEmpty()) {
+                inAutoCommit(connection, () -> {
+                    variables.write(connection, added);
+                    return true;
+                });
+            }
+        });
+    }
+
+    /** Returns the variables that {@link #close} restores. */
+    public Map<String, String> rememberedVariables() {
+        return Collections.unmodifiableMap(originals);
+    }
+
+    /** Leaves the variables as they are, because the application's own resets have reached this session. */
+    public void forgetVariables() {
+        originals.clear();
     }
 
     /** Whether {@link #close} undoes {@code setCatalog} and {@code setSchema}. */
     public boolean restoresSchema() {
-        return schemaReset != null;
+        return restoresSchema;
     }
 
     public void setNetworkTimeout(int millis) throws SQLException {
@@ -164,17 +224,23 @@ public final class BorrowedConnection implements AutoCloseable {
         return autoCommit.changed || readOnly.changed || isolation.changed || networkTimeout.changed;
     }
 
-    /** Records a change to the session that cannot be undone. */
+    /** Records a change to the session that cannot be undone. The session is discarded once its locks are no longer needed. */
+    public void markUnrestorable() {
+        unrestorable = true;
+    }
+
+    public boolean isRestorable() {
+        return !unrestorable;
+    }
+
+    /** Makes {@link #close} end the session, with any locks. */
     public void discardOnClose() {
         discardOnClose = true;
     }
 
     /** Records that the session may hold a lock. {@link #close} then leaves the connection to the result. */
     public synchronized LockingSession markLocking(String releaseSql) throws SQLException {
-        LockingSession session = locking;
-        if (session == null && connection.isWrapperFor(LockingSession.class)) {
-            return connection.unwrap(LockingSession.class);
-        }
+        LockingSession session = findLockingSession();
         if (session == null) {
             session = new LockingSession(connection, releaseSql);
             locking = session;
@@ -199,6 +265,9 @@ public final class BorrowedConnection implements AutoCloseable {
             return;
         }
         closed = true;
+        if (unrestorable && !leaveDiscardToLockingSession()) {
+            discardOnClose = true;
+        }
         if (discardOnClose) {
             discard(connection);
         } else {
@@ -208,8 +277,27 @@ public final class BorrowedConnection implements AutoCloseable {
         if (session == null) {
             connection.close();
         } else {
-            session.giveBack(discardOnClose || isBroken(), restoresSchema());
+            session.giveBack(discardOnClose || isBroken());
         }
+    }
+
+    private boolean leaveDiscardToLockingSession() {
+        try {
+            LockingSession session = findLockingSession();
+            if (session != null) {
+                session.discardAtEnd();
+            }
+            return session != null;
+        } catch (SQLException broken) {
+            return false;
+        }
+    }
+
+    /** The connection may be a view that such a session has lent. */
+    private @Nullable LockingSession findLockingSession() throws SQLException {
+        return locking == null && connection.isWrapperFor(LockingSession.class)
+                ? connection.unwrap(LockingSession.class)
+                : locking;
     }
 
     private boolean isBroken() {
@@ -241,8 +329,8 @@ public final class BorrowedConnection implements AutoCloseable {
             readOnly.restore();
             isolation.restore();
             networkTimeout.restore();
-            if (schemaReset != null) {
-                schemaReset.run();
+            for (Sql.Action reset : resets) {
+                reset.run();
             }
         });
     }

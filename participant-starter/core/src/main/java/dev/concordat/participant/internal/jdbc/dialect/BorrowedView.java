@@ -25,6 +25,12 @@ record BorrowedView(BorrowedConnection borrowed) implements InvocationHandler {
         if (borrowed.lockingSession() != null && arguments != null && arguments[0] == LockingSession.class) {
             return method.getName().equals("unwrap") ? borrowed.lockingSession() : true;
         }
+        if (borrowed.lockingSession() != null
+                && (method.getName().equals("setSchema") || method.getName().equals("setCatalog"))) {
+            // The pool resets nothing between two borrowers of such a session.
+            borrowed.rememberSchema(
+                    new Dialects().of(borrowed.connection()).driver(borrowed.connection()), borrowed.connection());
+        }
         switch (method.getName()) {
             case "setAutoCommit" -> borrowed.setAutoCommit((Boolean) arguments[0]);
             case "setReadOnly" -> borrowed.setReadOnly((Boolean) arguments[0]);

@@ -23,6 +23,8 @@ public interface DriverView {
     /** Returns the rules for this session's SQL. */
     SqlRules rules();
 
+    SessionVariables variables();
+
     /**
      * Whether {@code connection} still uses this session. A driver wrapper may switch its physical connection, for
      * example for read/write splitting. A closed connection counts as unchanged: its next use fails anyway.

@@ -35,13 +35,13 @@ public final class LockingSession {
     private final Set<BranchScope> scopes = new HashSet<>();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private int owners;
+    private volatile boolean discardAtEnd;
     private State state = State.BORROWED;
 
     private enum State {
         BORROWED,
         IDLE,
-        /** It is idle, but may lead to another schema than its owners expect. */
-        RESERVED,
+
         CLOSED
     }
 
@@ -98,15 +98,20 @@ public final class LockingSession {
         }
     }
 
+    /** Keeps a session that cannot be restored from returning to its pool. */
+    void discardAtEnd() {
+        discardAtEnd = true;
+    }
+
     /** Takes the session back from its borrower, which has restored or discarded it. */
-    void giveBack(boolean discarded, boolean hasChangedSchema) {
+    void giveBack(boolean discarded) {
         if (discarded) {
             synchronized (this) {
                 state = State.CLOSED;
             }
             close(false);
         } else {
-            closeIfUnused(() -> state = hasChangedSchema ? State.RESERVED : State.IDLE);
+            closeIfUnused(() -> state = State.IDLE);
         }
     }
 
@@ -140,6 +145,9 @@ public final class LockingSession {
                             Sql.execute(connection, releaseSql);
                             return true;
                         }));
+            }
+            if (releaseLocks && discardAtEnd) {
+                BorrowedConnection.discard(connection);
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Could not return a session that had locks to its pool", e);

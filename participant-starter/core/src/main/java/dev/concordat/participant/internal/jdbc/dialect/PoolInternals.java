@@ -67,6 +67,11 @@ public final class PoolInternals {
         return isPlainPool(dataSource) && !isImplementedIn(MAY_ROUTE, dataSource);
     }
 
+    /** Whether Spring or pgjdbc implements {@code getConnection()}. */
+    public static boolean isFromSpringOrDriver(DataSource dataSource) {
+        return isImplementedIn(List.of("org.springframework.jdbc.", "org.postgresql."), dataSource);
+    }
+
     private static boolean isImplementedIn(List<String> packages, DataSource dataSource) {
         Method method = ReflectionUtils.findMethod(dataSource.getClass(), "getConnection");
         return method != null

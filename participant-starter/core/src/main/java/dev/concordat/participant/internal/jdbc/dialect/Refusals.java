@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions for work that cannot be part of a global transaction, each with the reason and a remedy. */
@@ -26,9 +27,10 @@ public final class Refusals {
     public static BranchRefusedException autoCommitSessionChange(TransactionId transaction) {
         return Guards.refuse(
                 transaction,
-                "a statement outside a local transaction would change the session or roll back to a savepoint, but the"
-                        + " connection of a conversation is shared between calls. Put @Transactional on the method. To"
-                        + " choose a schema, call setSchema or setCatalog on the connection");
+                "a statement outside a local transaction would change the session in a way that the starter cannot repeat on the"
+                        + " connection of a conversation, or roll back to a savepoint. While a connection is borrowed or closed,"
+                        + " set only a schema, a role or variables, to literals or parameters. Run other such statements inside"
+                        + " a @Transactional method");
     }
 
     public static BranchRefusedException requiresNewWrite(TransactionId transaction, SQLException cause) {
@@ -123,6 +125,14 @@ public final class Refusals {
                 "JPA is storing a changed entity, but its persistence context held entities while a called service called"
                         + " back and wrote to this database, so that write could be lost. Call flush() and clear() on the"
                         + " EntityManager before that call, and load the entities again after it");
+    }
+
+    public static BranchRefusedException variablesStillInUse(TransactionId transaction, Set<String> names) {
+        return Guards.refuse(
+                transaction,
+                "this work needs other values of " + names + " than earlier work on the connection of the conversation,"
+                        + " whose open cursor or deferred trigger would see them. List the settings that identify a tenant in"
+                        + " concordat.participant.session-settings, so that each tenant gets a branch of its own");
     }
 
     public static BranchRefusedException sessionChangedBySql(TransactionId transaction) {

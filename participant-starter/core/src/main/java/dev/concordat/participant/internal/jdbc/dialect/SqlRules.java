@@ -3,7 +3,9 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Inspects the SQL texts of one product. Thread-safe. */
 public interface SqlRules {
@@ -41,5 +43,15 @@ public interface SqlRules {
     /** Whether the SQL may take a lock that read-only mode allows, and that ends with its transaction. */
     default boolean mayTakeAdvisoryLock(String sql, Supplier<List<BranchStore>> databases) {
         return false;
+    }
+
+    /** Whether the SQL may call a function that sets a variable. Does not parse it. */
+    default boolean maySetVariableByFunction(String sql) {
+        return false;
+    }
+
+    /** Returns such SQL with literals for the parameters that its {@link #traits} depend on. The result is never sent. */
+    default String withParameters(String sql, Map<Integer, @Nullable Object> parameters) {
+        return sql;
     }
 }

@@ -18,6 +18,14 @@ public interface SqlTraits {
     /** Whether it may set session state that outlives the transaction. */
     boolean setsSessionState();
 
+    /** Returns the variables that its own text changes. */
+    VariableChange variableChange();
+
+    /** Whether it only returns the counts or warnings of the previous statement, so that no other may precede it. */
+    default boolean onlyReportsLastResult() {
+        return false;
+    }
+
     /** Whether it may change the schema in which later statements look up unqualified names. */
     boolean changesSchema();
 

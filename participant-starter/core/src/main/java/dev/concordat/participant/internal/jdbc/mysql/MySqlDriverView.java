@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.SessionDefaults;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -130,7 +131,7 @@ final class MySqlDriverView implements DriverView {
     @Override
     public SessionProfile profile(Connection connection) throws SQLException {
         boolean withIsolation = hasIsolationVariable(connection.getMetaData());
-        String sql = "select coalesce(database(), ''), current_user()"
+        String sql = "select coalesce(database(), ''), concat_ws('/', current_user(), current_role())"
                 + (withIsolation ? ", @@session.transaction_isolation" : "");
         return Sql.query(connection, sql, row -> {
             row.next();
@@ -180,6 +181,11 @@ final class MySqlDriverView implements DriverView {
         return DriverView.super.isReadOnlyViolation(e)
                 || ("S1009".equals(e.getSQLState())
                         && String.valueOf(e.getMessage()).contains("read-only"));
+    }
+
+    @Override
+    public SessionVariables variables() {
+        return new MySqlVariables();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -32,6 +33,8 @@ record MySqlTraits(
         boolean runsProgram,
         boolean mayEndReadOnly,
         boolean precedesTransaction,
+        boolean onlyReportsLastResult,
+        VariableChange variableChange,
         List<Table> targets)
         implements SqlTraits {
 
@@ -55,6 +58,8 @@ record MySqlTraits(
     private static final Pattern LASTING_EFFECT = pattern("\\b(?:get_lock|sql_calc_found_rows)\\b|:=");
     private static final Pattern SESSION_LOCK = pattern("\\bget_lock\\b");
     private static final Pattern SESSION_UNLOCK = pattern("\\brelease_(?:lock|all_locks)\\s*\\(");
+    private static final Pattern REPORTS_LAST_RESULT = pattern("show\\s+(?:count\\(\\*\\)\\s+)?(?:warnings|errors)\\b.*"
+            + "|select(?:\\s*(?:(?:row_count|found_rows)\\(\\)|@@[\\w.]+_count)(?:\\s+as\\s+\\w+)?\\s*,?)+");
     private static final Pattern FROM = pattern("\\bfrom\\b");
     private static final Pattern PROGRAM =
             pattern("(?:\\{\\s*)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
@@ -102,6 +107,13 @@ record MySqlTraits(
                         .anyMatch(statement -> READ_WRITE.matcher(statement).find()),
                 statements.size() == 1
                         && SETS_TRANSACTION.matcher(statements.get(0)).lookingAt(),
+                statements.stream().allMatch(REPORTS_LAST_RESULT.asMatchPredicate()),
+                statements.stream()
+                        .map(statement -> SETS_SESSION.matcher(statement).lookingAt()
+                                ? MySqlAssignments.of(statement)
+                                : VariableChange.NONE)
+                        .reduce(VariableChange::and)
+                        .orElse(VariableChange.NONE),
                 TARGETS.stream()
                         .flatMap(target -> matches(statements, target))
                         .map(MySqlTraits::table)

@@ -241,6 +241,10 @@ final class XaBranch implements OpenBranch {
         if (work != Work.UNKNOWN || unwrapped || queries.size() > MAX_QUERIES) {
             return work == Work.READ;
         }
+        if (queries.stream().anyMatch(query -> driver.rules().traits(query).hasLastingEffect())) {
+            // The queries below would replace the result of SQL_CALC_FOUND_ROWS.
+            return false;
+        }
         try {
             SessionSettings session = SessionSettings.of(connection);
             QueryInspector inspector = new QueryInspector(connection);

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.SessionDefaults;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -13,7 +14,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -69,10 +72,20 @@ final class PostgresDriver implements DriverView {
 
     @Override
     public SessionProfile profile(Connection connection) throws SQLException {
+        return query(connection, PROFILE, PostgresDriver::readProfile);
+    }
+
+    /** Runs a query, and leaves no transaction open that was not open before. */
+    <T> T query(Connection connection, String sql, ResultSetExtractor<T> extractor) throws SQLException {
         // Switching the mode sends nothing while no transaction is open.
         return physical != null && state() == State.IDLE
-                ? BorrowedConnection.inAutoCommit(physical, () -> queryProfile(physical))
-                : queryProfile(connection);
+                ? BorrowedConnection.inAutoCommit(physical, () -> Sql.query(physical, sql, extractor))
+                : Sql.query(connection, sql, extractor);
+    }
+
+    @Override
+    public SessionVariables variables() {
+        return new PostgresVariables(this);
     }
 
     @Override
@@ -116,24 +129,11 @@ final class PostgresDriver implements DriverView {
     /** {@code setSchema} replaces the whole search path, of which {@code getSchema} returns one entry. */
     @Override
     public Optional<String> schemaResetSql(Connection connection) throws SQLException {
-        String path = physical != null && state() == State.IDLE
-                ? BorrowedConnection.inAutoCommit(physical, () -> queryQuotedSearchPath(physical))
-                : queryQuotedSearchPath(connection);
+        String path =
+                variables().read(connection, Set.of(SessionVariables.SCHEMA)).get(SessionVariables.SCHEMA);
         // Only SET makes the driver drop the statements that it has prepared for the other schema.
         return Optional.of(
                 "set search_path to default; select pg_catalog.set_config('search_path', %s, false)".formatted(path));
-    }
-
-    private static String queryQuotedSearchPath(Connection connection) throws SQLException {
-        return Sql.query(
-                connection, "select pg_catalog.quote_literal(pg_catalog.current_setting('search_path'))", row -> {
-                    row.next();
-                    return row.getString(1);
-                });
-    }
-
-    private static SessionProfile queryProfile(Connection connection) throws SQLException {
-        return Sql.query(connection, PROFILE, PostgresDriver::readProfile);
     }
 
     static SessionProfile readProfile(ResultSet row) throws SQLException {
@@ -153,13 +153,7 @@ final class PostgresDriver implements DriverView {
 
     @Override
     public SessionDefaults defaults(Connection connection) throws SQLException {
-        return physical != null && state() == State.IDLE
-                ? BorrowedConnection.inAutoCommit(physical, () -> queryDefaults(physical))
-                : queryDefaults(connection);
-    }
-
-    private static SessionDefaults queryDefaults(Connection connection) throws SQLException {
-        return Sql.query(connection, DEFAULTS, row -> {
+        return query(connection, DEFAULTS, row -> {
             row.next();
             return new SessionDefaults(
                     isolation(row.getString(1)),

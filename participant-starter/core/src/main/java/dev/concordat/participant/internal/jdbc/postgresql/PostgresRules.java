@@ -9,7 +9,9 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Caches the {@link PostgresTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
 final class PostgresRules implements SqlRules {
@@ -98,5 +100,15 @@ final class PostgresRules implements SqlRules {
         PostgresTraits traits = traits(sql);
         return traits.has(Effect.LOCKS_TRANSACTION)
                 || databases.get().stream().anyMatch(database -> database.mayLock(traits.code()));
+    }
+
+    @Override
+    public boolean maySetVariableByFunction(String sql) {
+        return SettingNames.mayOccurIn(sql);
+    }
+
+    @Override
+    public String withParameters(String sql, Map<Integer, @Nullable Object> parameters) {
+        return SettingNames.resolve(sql, parameters);
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresScanner.Statement;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,7 @@ record PostgresTraits(
         Set<Effect> effects,
         boolean likelyReadOnly,
         boolean onlyInserts,
+        VariableChange variableChange,
         String code)
         implements SqlTraits {
 
@@ -93,6 +95,12 @@ record PostgresTraits(
                         .collect(Collectors.toUnmodifiableSet()),
                 allBeginWith(QUERY, statements) && !WRITES.matcher(code).find(),
                 allBeginWith(INSERT, statements),
+                statements.stream()
+                        .map(statement -> PostgresAssignments.of(
+                                statement,
+                                executedTexts(statement, backslashEscapes).anyMatch(Effect.SETS_SESSION::occursIn)))
+                        .reduce(VariableChange::and)
+                        .orElse(VariableChange.NONE),
                 code);
     }
 
@@ -165,6 +173,6 @@ record PostgresTraits(
 
     /** Returns a copy for a text that has turned out to write. */
     PostgresTraits asWrite() {
-        return new PostgresTraits(transactionCommand, effects, false, onlyInserts, code);
+        return new PostgresTraits(transactionCommand, effects, false, onlyInserts, variableChange, code);
     }
 }

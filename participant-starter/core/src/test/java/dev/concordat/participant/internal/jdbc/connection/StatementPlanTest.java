@@ -36,6 +36,10 @@ class StatementPlanTest {
             single | EXECUTE          | AUTO_COMMIT LIBRARY_CALLER HELD                              | INDEPENDENT_STATEMENT
             single | EXECUTE          | AUTO_COMMIT INDEPENDENT_WORK HELD                            | GUARDED_STATEMENT
             single | CREATE EXECUTE   | AUTO_COMMIT CHANGES_SESSION                                  | REFUSED_SESSION_CHANGE
+            single | CREATE           | AUTO_COMMIT CHANGES_SESSION SETS_UP_SESSION HELD             | UNDECIDED
+            single | EXECUTE          | AUTO_COMMIT CHANGES_SESSION SETS_UP_SESSION HELD             | SESSION_SET_UP
+            single | CREATE           | QUERY DECLARED_TRANSACTION MAY_SET_UP_SESSION                | UNDECIDED
+            single | CREATE           | QUERY DECLARED_TRANSACTION MAY_SET_UP_SESSION HELD           | HELD_STATEMENT
             single | UNWRAP DIRECT    | AUTO_COMMIT                                                  | GUARDED_STATEMENT
             single | UNWRAP           | AUTO_COMMIT HELD                                             | REFUSED_UNWRAP
             single | UNWRAP           | AUTO_COMMIT HELD LIBRARY_CALLER                              | INDEPENDENT_STATEMENT

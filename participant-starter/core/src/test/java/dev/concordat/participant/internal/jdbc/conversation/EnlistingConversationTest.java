@@ -110,13 +110,13 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void connectionWithSessionStateSetBySqlCannotJoin() throws SQLException {
+    void connectionWithUnrepeatableSessionStateCannotJoin() throws SQLException {
         update(connection);
         connection.commit();
         Connection other = another();
         other.setAutoCommit(true);
         try (Statement statement = other.createStatement()) {
-            statement.execute("set search_path = tenant");
+            statement.execute("set session characteristics as transaction deferrable");
         }
         other.setAutoCommit(false);
 

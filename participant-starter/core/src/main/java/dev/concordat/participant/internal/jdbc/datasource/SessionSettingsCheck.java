@@ -1,0 +1,81 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
+import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds a DataSource that may choose its tenant where the starter cannot see it: it has application code between the starter and
+ * the pool, and its database has row-level security that reads undeclared settings.
+ */
+public final class SessionSettingsCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionSettingsCheck.class);
+
+    private final SessionSettingsProperties properties;
+
+    public SessionSettingsCheck(SessionSettingsProperties properties) {
+        this.properties = properties;
+    }
+
+    /** Checks a participating DataSource, after the migrations. */
+    public void check(String name, DataSource dataSource) {
+        if (properties.undeclaredSessionSettings() == Mode.ALLOW || !DataSourceChain.hasCustomWrapper(dataSource)) {
+            return;
+        }
+        DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
+            Set<String> used = settingsOfPolicies(source, leaf);
+            if (!used.isEmpty() && Collections.disjoint(used, properties.sessionSettings())) {
+                report(source, String.join(",", new TreeSet<>(used)));
+            }
+        });
+    }
+
+    private static Set<String> settingsOfPolicies(String source, DataSource leaf) {
+        try (Connection connection = DataSourceChain.withoutPool(leaf).getConnection()) {
+            return EnlistingDataSource.enlists(connection)
+                    ? Set.of()
+                    : new Dialects()
+                            .of(connection)
+                            .driver(connection)
+                            .variables()
+                            .readByPolicies(connection);
+        } catch (SQLException | RuntimeException e) {
+            LOG.warn(
+                    "Could not check whether a wrapping DataSource needs " + SessionSettingsProperties.NAMES
+                            + ", dataSource={}, problem={}",
+                    source,
+                    e.toString());
+            return Set.of();
+        }
+    }
+
+    private void report(String source, String settings) {
+        String remedy = "Set " + SessionSettingsProperties.NAMES + "=" + settings
+                + ", keeping the names that identify a tenant, or make the pool a bean."
+                + " If the wrapper sets none of them, set " + SessionSettingsProperties.MODE + "=allow.";
+        if (properties.undeclaredSessionSettings() == Mode.REJECT) {
+            throw new InvalidSettingException(
+                    "The DataSource '" + source
+                            + "' wraps a pool that is not a bean, and the row-level security of its database reads "
+                            + settings
+                            + ". The starter cannot see what the wrapper sets, so a call could run as the tenant of an earlier call.",
+                    remedy);
+        }
+        LOG.warn(
+                "A DataSource wraps a pool that is not a bean, and its database has row-level security. The starter cannot see what"
+                        + " the wrapper sets, so a call can run as the tenant of an earlier call, dataSource={}, remedy={}",
+                source,
+                remedy);
+    }
+}

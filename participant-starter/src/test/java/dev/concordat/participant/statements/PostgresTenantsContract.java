@@ -1,0 +1,89 @@
+package dev.concordat.participant.statements;
+
+import static dev.concordat.participant.statements.StatementsService.add;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
+import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
+import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import java.sql.Connection;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+
+/** Adds the cases that only PostgreSQL has. */
+@ExtendWith(OutputCaptureExtension.class)
+abstract class PostgresTenantsContract extends TenantsContract {
+
+    private final StatementsService service;
+
+    PostgresTenantsContract(StatementsService service) {
+        super(service);
+        this.service = service;
+    }
+
+    @Test
+    void localSettingDoesNotReachTheNextCall() throws Exception {
+        caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED))));
+        caller.call(() -> assertThat(tenantOf(jdbc)).isEmpty());
+    }
+
+    @Test
+    void openCursorPreventsAnotherTenantInItsSession() {
+        DataSource source = use(Way.SET, "main");
+        jdbc.setFetchSize(1);
+
+        assertThatThrownBy(() -> caller.call(() -> as(
+                        RED,
+                        () -> jdbc.query("select generate_series(1, 3)", row -> {
+                            tenant.set(BLUE);
+                            try (Connection other = source.getConnection()) {
+                                add(on(other), "b");
+                            }
+                        }))))
+                .hasMessageContaining(SessionSettingsProperties.NAMES);
+    }
+
+    @Test
+    void deferredTriggerPreventsAnotherTenantInItsSession() throws Exception {
+        service.plain("main")
+                .execute(
+                        "create table checked (n int); create function nothing() returns trigger language plpgsql as 'begin return null; end';"
+                                + " create constraint trigger late after insert on checked initially deferred for each row execute function nothing()");
+        use(Way.SET, "main");
+        caller.call(() -> jdbc.update("insert into checked values (1)"));
+        caller.call(() -> write("a"));
+
+        assertThatThrownBy(() -> caller.call(() -> as(BLUE, () -> write("b"))))
+                .hasMessageContaining(SessionSettingsProperties.NAMES);
+    }
+
+    @Test
+    void startFindsAWrapperWhoseSettingIsNotDeclared(CapturedOutput output) {
+        DataSource hiding = wrap(Way.SET, service.mainPool);
+        check(Mode.REJECT, Set.of(), hiding);
+        service.plain("main")
+                .execute("create function tenant() returns text return current_setting('app.tenant');"
+                        + " create table secured (owner text); create policy own on secured using (owner = tenant())");
+
+        check(Mode.REJECT, Set.of("app.tenant"), hiding);
+        check(Mode.REJECT, Set.of(), new LazyConnectionDataSourceProxy(service.mainPool));
+        check(Mode.REJECT, Set.of(), wrap(Way.SET, service.dataSource("main")));
+        check(Mode.ALLOW, Set.of(), hiding);
+        assertThat(output).doesNotContain(SessionSettingsProperties.NAMES);
+        check(Mode.WARN, Set.of(), hiding);
+        assertThat(output).contains(SessionSettingsProperties.NAMES + "=app.tenant");
+        assertThatThrownBy(() -> check(Mode.REJECT, Set.of("app.misspelt"), hiding))
+                .isInstanceOf(InvalidSettingException.class);
+    }
+
+    private static void check(Mode mode, Set<String> declared, DataSource source) {
+        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode)).check("source", source);
+    }
+}
