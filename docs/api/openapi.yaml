@@ -1582,7 +1582,7 @@ paths:
         required: true
       responses:
         "200":
-          description: the deadlocks whose victims have a wait in this report
+          description: the deadlocks whose victims have a wait or hold in this report
           content:
             application/json:
               schema:

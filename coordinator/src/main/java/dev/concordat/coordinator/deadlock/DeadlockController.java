@@ -38,7 +38,7 @@ final class DeadlockController {
             summary = "Report the slow lock waits of one database",
             description =
                     "Repeat the report at least every 500 ms while there are waits. Cancel the statements of the victims in the response.")
-    @ApiResponse(responseCode = "200", description = "the deadlocks whose victims have a wait in this report")
+    @ApiResponse(responseCode = "200", description = "the deadlocks whose victims have a wait or hold in this report")
     WaitsResponse report(@RequestBody WaitsRequest request, HttpServletRequest http) {
         if (!Callers.of(http).mayActAs(request.participant())) {
             throw Problem.FORBIDDEN.because(

@@ -104,7 +104,7 @@ final class DeadlockDetector {
         this.hasPrincipals = hasPrincipals;
     }
 
-    /** Adds a report, and returns the deadlocks whose victims have a wait in it. */
+    /** Adds a report, and returns the deadlocks whose victims have a wait or a hold in it. */
     Findings report(WaitsRequest request) {
         withLock(() -> {
             graph.add(request, nanos.getAsLong());
@@ -116,28 +116,29 @@ final class DeadlockDetector {
             detect(victim -> waiters.contains(victim.id().value()));
         }
         return withLock(() -> new Findings(
-                request.waits().stream()
-                        .map(WaitsRequest.Wait::transaction)
+                Stream.concat(
+                                request.waits().stream().map(WaitsRequest.Wait::transaction),
+                                request.holds().stream().map(WaitsRequest.Hold::transaction))
                         .distinct()
-                        .flatMap(waiter -> deadlockOf(waiter, request.participant()).stream())
+                        .flatMap(transaction -> deadlockOf(transaction, request.participant()).stream())
                         .toList(),
                 graph.receipt()));
     }
 
     /** The log also has the victims of earlier leaders, and those whose abort was written but reported as failed. */
-    private Optional<DeadlockView> deadlockOf(String waiter, String participant) {
-        VictimNotice notice =
-                victims.getOrDefault(new VictimKey(waiter, null), victims.get(new VictimKey(waiter, participant)));
+    private Optional<DeadlockView> deadlockOf(String transaction, String participant) {
+        VictimNotice notice = victims.getOrDefault(
+                new VictimKey(transaction, null), victims.get(new VictimKey(transaction, participant)));
         if (notice != null) {
             return Optional.of(notice.deadlock());
         }
-        return state.get().table().find(new TransactionId(waiter)) instanceof Decided decided
+        return state.get().table().find(new TransactionId(transaction)) instanceof Decided decided
                 ? decided.timeline().events().stream()
                         .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
                         .flatMap(event -> Stream.ofNullable(event.detail()))
                         .filter(detail -> detail.startsWith(CYCLE_PREFIX))
                         .map(detail -> new DeadlockView(
-                                waiter,
+                                transaction,
                                 detail.substring(CYCLE_PREFIX.length()),
                                 decided.decidedAt().instant()))
                         .findFirst()

@@ -22,6 +22,7 @@ import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
+import dev.concordat.participant.internal.spring.properties.DeadlockProperties;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.XaNameProperties;
@@ -136,6 +137,7 @@ class ParticipantAutoConfiguration {
             ConcordatProperties properties,
             Environment environment,
             ObjectProvider<ParticipantLifecycle> lifecycle) {
+        boolean detectsDeadlocks = DeadlockProperties.isSet(environment);
         DataSourceRegistry dataSources = new DataSourceRegistry(
                 databases.getIfAvailable(Databases::new),
                 (phaseTwo, connections) -> new JdbcResource(
@@ -153,7 +155,15 @@ class ParticipantAutoConfiguration {
                                 callbacks),
                         slots),
                 (database, cancelWork) -> start.begin(database, identity.owner(), cancelWork),
-                start::completeSchema,
+                database -> {
+                    start.completeSchema(database);
+                    if (detectsDeadlocks) {
+                        database.resource()
+                                .branches()
+                                .store()
+                                .enableDeadlockDetection(DeadlockProperties.isSetExplicitly(environment));
+                    }
+                },
                 new DataSourceRegistry.Settings(
                         properties.phaseTwo().poolSize(),
                         properties.phaseTwo().patience().dividedBy(2),

@@ -28,10 +28,19 @@ final class Ledgers implements AutoCloseable {
 
     /** Starts the services {@code name-0}, {@code name-1} and so on. */
     Ledgers(String name, int count, Map<String, String> extra) {
-        this.services = IntStream.range(0, count)
-                .mapToObj(number -> start(name, number, extra))
-                .toList();
+        this(
+                IntStream.range(0, count)
+                        .mapToObj(number -> onPostgres(name, number))
+                        .toList(),
+                extra);
     }
+
+    /** Starts an instance for each element. */
+    Ledgers(List<Service> instances, Map<String, String> extra) {
+        this.services = instances.stream().map(service -> start(service, extra)).toList();
+    }
+
+    record Service(String name, Database database) {}
 
     /** Injects one instance with three services into all test classes of a run. */
     static final class Shared implements ParameterResolver {
@@ -49,10 +58,14 @@ final class Ledgers implements AutoCloseable {
         }
     }
 
-    private static ConfigurableApplicationContext start(String name, int number, Map<String, String> extra) {
+    static Service onPostgres(String name, int number) {
         Database database = SharedServers.shared().createDatabase(name + "_" + number);
         SharedServers.execute(database, Ledger.SCHEMA);
-        Map<String, String> settings = Applications.settings(name + "-" + number, database);
+        return new Service(name + "-" + number, database);
+    }
+
+    private static ConfigurableApplicationContext start(Service service, Map<String, String> extra) {
+        Map<String, String> settings = Applications.settings(service.name(), service.database());
         settings.put("spring.main.web-application-type", "servlet");
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", "0");

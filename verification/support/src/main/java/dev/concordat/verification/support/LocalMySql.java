@@ -196,7 +196,6 @@ public final class LocalMySql implements MySqlServer {
                 "--datadir=" + directory.resolve("data"),
                 "--tmpdir=" + directory,
                 "--innodb-buffer-pool-size=64M",
-                "--performance-schema=off",
                 isMariaDb() ? "--innodb-log-file-size=16M" : "--innodb-redo-log-capacity=16M"));
         if (System.getProperty("user.name").equals("root")) {
             commandLine.add("--user=root");

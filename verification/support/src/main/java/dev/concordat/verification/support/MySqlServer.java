@@ -31,6 +31,15 @@ public interface MySqlServer extends AutoCloseable {
      */
     Database createDatabase();
 
+    /** Gives the database's user the privileges for deadlock detection, and returns the database. */
+    default Database grantLockViews(Database database) {
+        execute("grant process on *.* to " + database.user());
+        if (!isMariaDb()) {
+            execute("grant select on performance_schema.data_lock_waits to " + database.user());
+        }
+        return database;
+    }
+
     /** Executes statements as {@code root}. */
     default void execute(String... statements) {
         try (Connection connection = admin().connect();

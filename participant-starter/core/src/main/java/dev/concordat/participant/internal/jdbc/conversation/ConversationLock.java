@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
 import dev.concordat.participant.internal.transaction.branch.Conversation;
 import dev.concordat.participant.internal.transaction.branch.Conversation.Call;
 import dev.concordat.participant.internal.transaction.branch.Conversation.EntryResult;
@@ -64,6 +65,9 @@ final class ConversationLock {
     }
 
     BranchRefusedException refusal(String reason) {
+        if (state instanceof HeldState.Deadlocked deadlocked) {
+            DeadlockVictims.markCurrentScope(transaction.key().transaction(), deadlocked.cycle());
+        }
         if (isStopped()) {
             return BranchRefusedException.overloaded(transaction.key().transaction(), HeldState.Stopped.REASON, null);
         }

@@ -25,6 +25,14 @@ sealed interface HeldState {
     /** It was rolled back with its work. */
     record Aborted(String reason) implements Ended {}
 
+    /** It was rolled back because its global transaction is the victim of a deadlock. */
+    record Deadlocked(String cycle) implements Ended {
+        @Override
+        public String reason() {
+            return "it was aborted to break a deadlock: " + cycle;
+        }
+    }
+
     /** A shutdown has rolled it back. Unlike the other ends, that is transient. */
     record Stopped() implements Ended {
         static final String REASON = "the instance that held it has stopped";

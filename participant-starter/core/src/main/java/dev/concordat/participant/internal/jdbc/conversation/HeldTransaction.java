@@ -362,6 +362,11 @@ final class HeldTransaction {
         end(new HeldState.Stopped());
     }
 
+    /** Like {@link #abort(String)}, to break this cycle of waiting transactions. */
+    void abortAsVictim(String cycle) {
+        end(new HeldState.Deadlocked(cycle));
+    }
+
     private void end(HeldState.Ended end) {
         if (conversationLock.end(end)) {
             heldConnection.rollBack();

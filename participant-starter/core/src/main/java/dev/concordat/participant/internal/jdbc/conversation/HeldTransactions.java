@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
@@ -289,6 +290,10 @@ public final class HeldTransactions implements AutoCloseable {
         changeBranches(scope.transaction(), branches -> branches.add(held));
         held.setTimer(scheduler.schedule(
                 () -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
+        held.transaction().openBranch().setVictimHandler(cycle -> {
+            DeadlockVictims.mark(scope, cycle);
+            scheduler.execute(() -> held.abortAsVictim(cycle));
+        });
         return held;
     }
 
@@ -296,6 +301,9 @@ public final class HeldTransactions implements AutoCloseable {
         HeldState.Ended end = endReasons.get(transaction).orElse(null);
         if (end instanceof HeldState.Stopped) {
             throw BranchRefusedException.overloaded(transaction, end.reason(), null);
+        }
+        if (end instanceof HeldState.Deadlocked deadlocked) {
+            DeadlockVictims.markCurrentScope(transaction, deadlocked.cycle());
         }
         if (end != null) {
             throw new BranchRefusedException(

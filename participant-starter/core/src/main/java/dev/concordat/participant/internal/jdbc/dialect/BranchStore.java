@@ -45,6 +45,13 @@ public interface BranchStore {
      */
     record WriteResult(PhaseTwoPlan.Effect effect, boolean replicated) {}
 
+    /**
+     * Makes later branches report their lock waits, in a product where that is optional, and logs what prevents it.
+     *
+     * @param onAnyVersion whether to do so even on a version that the queries can stall
+     */
+    default void enableDeadlockDetection(boolean onAnyVersion) {}
+
     /** Starts tracking a branch. Sends nothing; {@link OpenBranch#begin} follows. */
     OpenBranch open(BranchStart start);
 

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,9 +123,13 @@ public interface OpenBranch {
     void commitOnePhase(Connection connection, BranchKey fenceKey, VoteContext context) throws SQLException;
 
     /** Whether a lock wait was reported to the coordinators, which may abort the transaction to break a deadlock. */
-    default boolean hasReportedWait() {
-        return false;
-    }
+    boolean hasReportedWait();
+
+    /**
+     * Sets what rolls this branch back if its transaction becomes a deadlock's victim while it waits elsewhere. The handler
+     * gets the cycle, on another thread and possibly more than once, and must not block.
+     */
+    void setVictimHandler(Consumer<String> handler);
 
     /** Rolls back the transaction unless it may be prepared. */
     void rollBack(Connection connection) throws SQLException;

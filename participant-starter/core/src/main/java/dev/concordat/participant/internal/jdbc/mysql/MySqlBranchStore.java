@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan;
@@ -29,6 +30,7 @@ final class MySqlBranchStore implements BranchStore {
     private final XaRecover xaRecover;
     private final TableEngines engines;
     private final DetachedBranches detached = new DetachedBranches();
+    private volatile @Nullable LockWaitWatchdog watchdog;
 
     MySqlBranchStore(MySqlDatabase database) {
         this.database = database;
@@ -37,8 +39,19 @@ final class MySqlBranchStore implements BranchStore {
     }
 
     @Override
+    public synchronized void enableDeadlockDetection(boolean onAnyVersion) {
+        if (watchdog == null) {
+            LockViewAccess access = new LockViewAccess(database, onAnyVersion);
+            access.checkAtStartup();
+            watchdog = new LockWaitWatchdog(new InnoDbLockViews(database, access), () -> {});
+        }
+    }
+
+    /** The views of the primary do not show a replica's sessions. */
+    @Override
     public OpenBranch open(BranchStart start) {
-        return new XaBranch(start, database, engines, xaRecover, detached);
+        return new XaBranch(
+                start, database, engines, xaRecover, detached, start.session().standby() ? null : watchdog);
     }
 
     /** Any user may finish any prepared transaction. */

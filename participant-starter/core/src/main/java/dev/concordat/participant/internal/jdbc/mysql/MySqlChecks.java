@@ -13,10 +13,7 @@ import dev.concordat.protocol.internal.XaNames;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -45,7 +42,8 @@ final class MySqlChecks implements DatabaseChecks {
     public void requireSupported(DatabaseMetaData product) throws SQLException {
         JdbcOperations jdbc = new JdbcTemplate(new SingleConnectionDataSource(product.getConnection(), true));
         try {
-            List<Diagnosis> findings = new ArrayList<>(variables(jdbc).findings());
+            List<Diagnosis> findings =
+                    new ArrayList<>(ServerVariables.read(jdbc).findings());
             if (findings.isEmpty()) {
                 missingPrivilege(jdbc).ifPresent(findings::add);
             }
@@ -62,14 +60,6 @@ final class MySqlChecks implements DatabaseChecks {
         }
     }
 
-    private static ServerVariables variables(JdbcOperations jdbc) {
-        Map<String, String> values = new HashMap<>();
-        jdbc.query(ServerVariables.QUERY, row -> {
-            values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
-        });
-        return new ServerVariables(values);
-    }
-
     private static Optional<Diagnosis> missingPrivilege(JdbcOperations jdbc) {
         try {
             jdbc.query("xa recover", row -> {});
@@ -84,7 +74,7 @@ final class MySqlChecks implements DatabaseChecks {
         }
     }
 
-    private static String user(JdbcOperations jdbc) {
+    static String user(JdbcOperations jdbc) {
         return String.valueOf(jdbc.queryForObject("select current_user()", String.class));
     }
 
@@ -144,7 +134,7 @@ final class MySqlChecks implements DatabaseChecks {
 
     @Override
     public void checkOnce(String source) {
-        variables(database.jdbc())
+        ServerVariables.read(database.jdbc())
                 .risks()
                 .forEach(risk -> LOG.warn(
                         "A crash of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",

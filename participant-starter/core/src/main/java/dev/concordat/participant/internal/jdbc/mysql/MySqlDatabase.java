@@ -97,11 +97,15 @@ final class MySqlDatabase {
     /** Runs a query that also sees the rows of open and prepared transactions. Its result never proves an outcome. */
     <T> List<T> queryUncommitted(String sql, RowMapper<T> mapper) {
         // The level lasts until a transaction ends, and the query may not begin one.
-        return Objects.requireNonNull(
-                jdbc.execute((ConnectionCallback<List<T>>) connection -> BorrowedConnection.withSetting(
-                        connection, "set transaction isolation level read uncommitted", "rollback", () -> {
-                            return Sql.query(connection, sql, new RowMapperResultSetExtractor<>(mapper));
-                        })));
+        return queryAfter("set transaction isolation level read uncommitted", sql, mapper);
+    }
+
+    /** Runs a statement, a query and a rollback in one session. */
+    <T> List<T> queryAfter(String first, String sql, RowMapper<T> mapper) {
+        return Objects.requireNonNull(jdbc.execute((ConnectionCallback<List<T>>)
+                connection -> BorrowedConnection.withSetting(connection, first, "rollback", () -> {
+                    return Sql.query(connection, sql, new RowMapperResultSetExtractor<>(mapper));
+                })));
     }
 
     /** Statements that change the database. */

@@ -3,22 +3,33 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.jdbc.core.JdbcOperations;
 
 /** Judges a server by its variables, as the sessions of phase two have them. */
 record ServerVariables(Map<String, String> values) {
 
-    static final String QUERY =
-            "show variables where variable_name in ('version', 'version_comment', 'wsrep_on', 'aurora_version',"
+    private static final String QUERY =
+            "show variables where variable_name in ('version', 'version_comment', 'wsrep_on', 'aurora_version', 'performance_schema',"
                     + " 'xa_detach_on_prepare', 'transaction_isolation', 'tx_isolation', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog')";
 
     private static final Pattern VERSION = Pattern.compile("(?:5\\.5\\.5-)?(\\d+\\.\\d+\\.\\d+)");
     private static final Pattern WITHOUT_XA = Pattern.compile(
             "TiDB|Vitess|PlanetScale|SingleStore|MemSQL|Doris|StarRocks|Dolt", Pattern.CASE_INSENSITIVE);
+
+    static ServerVariables read(JdbcOperations jdbc) {
+        Map<String, String> values = new HashMap<>();
+        jdbc.query(QUERY, row -> {
+            values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
+        });
+        return new ServerVariables(values);
+    }
 
     private String get(String name) {
         return values.getOrDefault(name, "");
@@ -68,6 +79,31 @@ record ServerVariables(Map<String, String> values) {
                 "the server is " + product + version.group(1) + ", and global transactions need " + product + oldest
                         + " or later",
                 "Upgrade the server."));
+    }
+
+    /** Returns why the lock views of this server must not or cannot be read, if so. */
+    Optional<Diagnosis> lockViewProblem(boolean onAnyVersion) {
+        if (get("version").contains("MariaDB")) {
+            return Optional.empty();
+        }
+        if (get("performance_schema").equals("OFF")) {
+            return Optional.of(
+                    new Diagnosis("performance_schema is OFF", "Restart the server with performance_schema=ON."));
+        }
+        Matcher version = VERSION.matcher(get("version"));
+        if (onAnyVersion || !version.lookingAt() || !lockViewsCanStall(version.group(1))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Diagnosis(
+                        "reading the lock views can stall MySQL " + version.group(1)
+                                + " while it has many locks (bug 111082)",
+                        "Upgrade to 8.0.40, 8.4.3, 9.1 or later, or accept that with concordat.participant.mysql-deadlock-detection=true."));
+    }
+
+    private static boolean lockViewsCanStall(String version) {
+        String fixedIn = version.startsWith("8.0.") ? "8.0.40" : version.startsWith("8.4.") ? "8.4.3" : "9.1.0";
+        return Arrays.compare(numbers(version), numbers(fixedIn)) < 0;
     }
 
     private static int[] numbers(String version) {

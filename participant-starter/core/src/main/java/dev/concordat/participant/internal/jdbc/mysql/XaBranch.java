@@ -8,6 +8,8 @@ import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
+import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.protocol.internal.XaTimeouts;
@@ -21,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,8 @@ final class XaBranch implements OpenBranch {
     private final TableEngines engines;
     private final XaRecover xaRecover;
     private final DetachedBranches detached;
+    private final @Nullable LockWaitWatchdog watchdog;
+    private final StatementWait statementWait;
     private final long epoch;
     private final boolean mariaDb;
     private final MySqlConversation conversation;
@@ -71,7 +76,8 @@ final class XaBranch implements OpenBranch {
             MySqlDatabase database,
             TableEngines engines,
             XaRecover xaRecover,
-            DetachedBranches detached) {
+            DetachedBranches detached,
+            @Nullable LockWaitWatchdog watchdog) {
         this.key = start.key();
         this.start = start;
         this.driver = (MySqlDriverView) start.driver();
@@ -79,6 +85,9 @@ final class XaBranch implements OpenBranch {
         this.engines = engines;
         this.xaRecover = xaRecover;
         this.detached = detached;
+        this.watchdog = watchdog;
+        // The server enforces the lock timeout. Its session ids are unsigned.
+        this.statementWait = new StatementWait(key, Integer.toUnsignedLong((int) driver.id()), Duration.ZERO);
         this.epoch = database.epoch();
         this.mariaDb = database.isMariaDb();
         this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
@@ -90,6 +99,12 @@ final class XaBranch implements OpenBranch {
                 Xid.of(new Gid(start.owner(), key, Xid.gidTimeout(start.paddedXaNames())), database.schema()),
                 resetsLockTimeout ? List.of(LockTimeouts.reset(lockTimeoutSeconds)) : List.of());
         this.readOnly = start.readOnly() || start.session().standby();
+        if (watchdog != null) {
+            // The rest of the identity differs between the schemas of a server, whose sessions can block each other.
+            watchdog.reportTo(
+                    start.waits(), "mysql/" + start.session().database().started());
+            watchdog.add(statementWait);
+        }
     }
 
     @Override
@@ -164,6 +179,8 @@ final class XaBranch implements OpenBranch {
         }
         traits.targets().forEach(table -> engines.requireTransactional(key, table));
         temporaryTables.record(sql);
+        boolean backslashEscapes = driver.session().backslashEscapes;
+        statementWait.setTables(() -> InnoDbLockViews.tablesOf(sql, backslashEscapes));
     }
 
     /** MariaDB accepts further writes after it has rolled a transaction back. */
@@ -179,10 +196,13 @@ final class XaBranch implements OpenBranch {
         used = true;
         // An updatable result set writes without a text.
         likelyReadOnly &= hasText;
+        statementWait.beforeStatement(statement);
     }
 
     @Override
-    public void afterStatement() {}
+    public void afterStatement() {
+        statementWait.afterStatement();
+    }
 
     @Override
     public void markWritten() {
@@ -192,6 +212,7 @@ final class XaBranch implements OpenBranch {
     @Override
     public void onUnwrap() {
         temporaryTables.recordUnknown();
+        statementWait.onUnwrap();
         unwrapped = true;
         used = true;
     }
@@ -200,6 +221,10 @@ final class XaBranch implements OpenBranch {
     public Exception translateFailure(SQLException e) {
         if (MySqlErrors.hasRolledBack(e)) {
             rolledBackBy = e;
+        }
+        if (statementWait.cancelReason() instanceof StatementWait.CancelReason.Deadlock deadlock) {
+            return new SQLTransactionRollbackException(
+                    deadlock.abort(key.transaction()), "40001", MySqlErrors.DEADLOCK, e);
         }
         if (MySqlErrors.of(e) == MySqlErrors.LOCK_TIMEOUT) {
             return MySqlRefusals.lockTimeout(key, xaRecover.sibling(start.owner(), key), e);
@@ -271,7 +296,21 @@ final class XaBranch implements OpenBranch {
     }
 
     @Override
-    public void onEnd() {}
+    public void onEnd() {
+        if (watchdog != null) {
+            watchdog.remove(statementWait);
+        }
+    }
+
+    @Override
+    public boolean hasReportedWait() {
+        return statementWait.wasReported();
+    }
+
+    @Override
+    public void setVictimHandler(Consumer<String> handler) {
+        statementWait.setVictimHandler(handler);
+    }
 
     /** The gid must map to the XA name, so the real timeout is in the fence row. */
     @Override

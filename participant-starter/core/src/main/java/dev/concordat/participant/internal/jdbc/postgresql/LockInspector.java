@@ -2,6 +2,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.jdbc.lockwait.LockViews;
+import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.sql.ResultSet;
@@ -10,16 +12,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /** Inspects the locks of other sessions, using the connections of phase two. Thread-safe. */
-final class LockInspector {
+final class LockInspector implements LockViews {
 
     /**
      * Returns for each server process how long it has waited, for which tables, and the prepared transaction at the
@@ -118,26 +121,21 @@ final class LockInspector {
         this.jdbc = IndependentJdbc.of(phaseTwo);
     }
 
-    /**
-     * A server process that waits for a lock.
-     *
-     * @param waited duration of the wait; zero if it has only just begun
-     * @param tables the affected tables, if they can be determined
-     * @param holder gid of a prepared transaction at the head of the wait chain
-     */
-    record Wait(
-            int backend,
-            Duration waited,
-            @Nullable String tables,
-            @Nullable String holder) {
+    @Override
+    public Optional<Observation> observe(List<StatementWait> branches, boolean forReport) {
+        List<Wait> waits = waits(branches.stream().map(StatementWait::backend).toList());
+        Set<Long> blockedBySessions = waits.stream().map(Wait::backend).collect(Collectors.toCollection(HashSet::new));
+        waits.stream().filter(wait -> wait.holder() != null).forEach(wait -> blockedBySessions.remove(wait.backend()));
+        return Optional.of(new Observation(
+                waits, forReport && !blockedBySessions.isEmpty() ? blockingSessions(blockedBySessions) : Map.of()));
+    }
 
-        String lockDescription() {
-            return tables == null ? "a lock" : "a lock on " + tables;
-        }
+    private static Object pids(Collection<Long> backends) {
+        return backends.stream().map(Math::toIntExact).toArray(Integer[]::new);
     }
 
     /** Returns the lock waits of these server processes. */
-    List<Wait> waits(Collection<Integer> backends) {
+    private List<Wait> waits(Collection<Long> backends) {
         return jdbc.query(
                 WAITS,
                 (row, number) -> new Wait(
@@ -145,22 +143,21 @@ final class LockInspector {
                         Duration.ofMillis(Math.max(0, row.getLong("waited"))),
                         row.getString("tables"),
                         row.getString("gid")),
-                (Object) backends.toArray(new Integer[0]));
+                pids(backends));
     }
 
     /** Returns for each of these server processes the sessions that it ultimately waits for. */
-    Map<Integer, List<Integer>> blockingSessions(Collection<Integer> backends) {
+    private Map<Long, List<Long>> blockingSessions(Collection<Long> backends) {
         return jdbc
-                .query(SESSIONS, (row, number) -> Map.entry(row.getInt("root"), row.getInt("pid")), (Object)
-                        backends.toArray(new Integer[0]))
+                .query(SESSIONS, (row, number) -> Map.entry(row.getLong("root"), row.getLong("pid")), pids(backends))
                 .stream()
                 .collect(Collectors.groupingBy(
                         Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
     }
 
-    /** Cancels the current statement of a server process. */
-    void cancel(int backend) {
-        jdbc.query("select pg_catalog.pg_cancel_backend(?)", row -> {}, backend);
+    @Override
+    public void cancel(long backend) {
+        jdbc.query("select pg_catalog.pg_cancel_backend(?)", row -> {}, Math.toIntExact(backend));
     }
 
     /** Lists the participant's prepared branches, under any role, with the tables that they lock, oldest first. */

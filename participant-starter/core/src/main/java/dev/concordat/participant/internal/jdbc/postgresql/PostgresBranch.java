@@ -7,6 +7,8 @@ import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
+import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +74,7 @@ final class PostgresBranch implements OpenBranch {
         this.defaultLockTimeout = hasOwnLockTimeout
                 ? start.session().lockTimeout()
                 : start.lockTimeout().toMillis() + "ms";
-        watchdog.reportTo(start.waits(), start.session().database());
+        watchdog.reportTo(start.waits(), start.session().database().serverProcessKey());
         watchdog.add(statementWait);
     }
 
@@ -152,7 +155,7 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public Exception translateFailure(SQLException e) {
-        return statementWait.translateFailure(e);
+        return CanceledStatements.translate(statementWait, e);
     }
 
     @Override
@@ -248,6 +251,11 @@ final class PostgresBranch implements OpenBranch {
     @Override
     public boolean hasReportedWait() {
         return statementWait.wasReported();
+    }
+
+    @Override
+    public void setVictimHandler(Consumer<String> handler) {
+        statementWait.setVictimHandler(handler);
     }
 
     private String lockTimeoutSql() {

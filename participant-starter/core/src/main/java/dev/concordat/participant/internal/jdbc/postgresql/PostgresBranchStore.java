@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.InstanceTag;

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -80,7 +81,7 @@ final class PostgresPrepare {
         try {
             execute(statement, sql);
         } catch (SQLException e) {
-            Exception translated = wait.translateFailure(e);
+            Exception translated = CanceledStatements.translate(wait, e);
             if (translated instanceof RuntimeException refusal) {
                 throw refusal;
             }

@@ -12,6 +12,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerVariablesTest {
 
     @ParameterizedTest
+    @CsvSource({
+        "8.0.39,true",
+        "8.0.40-31,false",
+        "8.3.0,true",
+        "8.4.2,true",
+        "8.4.3,false",
+        "9.0.1,true",
+        "9.1.0,false",
+        "5.5.5-10.11.6-MariaDB,false"
+    })
+    void lockViewsThatCanStallTheServerNeedAnExplicitSetting(String version, boolean canStall) {
+        ServerVariables server = new ServerVariables(Map.of("version", version));
+
+        assertThat(server.lockViewProblem(false).isPresent()).isEqualTo(canStall);
+        assertThat(server.lockViewProblem(true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9.6.0,true", "11.4.5-MariaDB,false"})
+    void onlyMySqlNeedsThePerformanceSchema(String version, boolean needed) {
+        ServerVariables server = new ServerVariables(Map.of("version", version, "performance_schema", "OFF"));
+
+        assertThat(server.lockViewProblem(true).isPresent()).isEqualTo(needed);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {"8.0.30", "8.0.36-28", "8.4.2", "9.6.0-commercial", "10.11.6-MariaDB-log", "5.5.5-11.4.5-MariaDB"
             })

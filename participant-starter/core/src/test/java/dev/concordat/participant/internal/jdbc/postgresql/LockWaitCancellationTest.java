@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.atLeastOnce;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.timeout;
@@ -11,6 +10,8 @@ import static org.mockito.Mockito.verify;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
+import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -83,7 +84,7 @@ class LockWaitCancellationTest {
         run();
         awaitCancel();
 
-        assertThat(branch.translateFailure(cancelled))
+        assertThat(CanceledStatements.translate(branch, cancelled))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("branch 2 waits for a lock on account, which branch 1")
                 .hasCause(cancelled);
@@ -97,7 +98,7 @@ class LockWaitCancellationTest {
         run();
         awaitCancel();
 
-        assertThat(branch.translateFailure(cancelled))
+        assertThat(CanceledStatements.translate(branch, cancelled))
                 .isInstanceOf(SQLException.class)
                 .hasMessageContaining("longer than 1000 ms for a lock, held by the prepared transaction " + holder)
                 .extracting(thrown -> ((SQLException) thrown).getSQLState())
@@ -111,7 +112,8 @@ class LockWaitCancellationTest {
         run();
         awaitCancel();
 
-        assertThat(branch.translateFailure(cancelled)).hasMessageContaining("a lock on account (concordat");
+        assertThat(CanceledStatements.translate(branch, cancelled))
+                .hasMessageContaining("a lock on account (concordat");
     }
 
     @Test
@@ -177,26 +179,12 @@ class LockWaitCancellationTest {
     }
 
     @Test
-    void finishedStatementIsNotMistakenForTheNextOne() throws SQLException {
-        branch.beforeStatement(statement);
-        long stamp = branch.stamp();
-        await().until(() -> System.nanoTime() != stamp);
-        branch.afterStatement();
-
-        assertThat(branch.cancel(new StatementWait.CancelReason.TimedOut(Duration.ZERO, "a lock", null), stamp))
-                .isTrue();
-
-        verify(statement, never()).cancel();
-        assertThat((Throwable) branch.translateFailure(cancelled)).isSameAs(cancelled);
-    }
-
-    @Test
     void unrelatedFailureIsNotExplained() throws SQLException {
-        branch.beforeStatement(statement);
-        branch.cancel(new StatementWait.CancelReason.TimedOut(Duration.ZERO, "a lock", null), branch.stamp());
+        givenLockWait(BACKEND, 5_000, "account", null);
+        run();
+        awaitCancel();
         SQLException other = new SQLException("division by zero", "22012");
 
-        assertThat((Throwable) branch.translateFailure(other)).isSameAs(other);
-        verify(statement, atLeastOnce()).cancel();
+        assertThat((Throwable) CanceledStatements.translate(branch, other)).isSameAs(other);
     }
 }

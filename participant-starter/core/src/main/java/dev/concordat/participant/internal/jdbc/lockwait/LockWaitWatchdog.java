@@ -1,10 +1,10 @@
-package dev.concordat.participant.internal.jdbc.postgresql;
+package dev.concordat.participant.internal.jdbc.lockwait;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
+import dev.concordat.protocol.DeadlockView;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -16,21 +16,23 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
 
 /**
- * Watchdog that cancels a branch's statement if it exceeds the lock timeout, or waits for a lock of a prepared branch
- * of the same transaction, which no deadlock detection sees. The timeout is enforced from outside because a session
- * setting would cost a round trip, be undone by a rollback to a savepoint, and stay on the pooled connection. A single
- * thread runs only while branches are active, and queries the server only about slow statements. Thread-safe.
+ * Watchdog that reports the lock waits of branches, and ends the victims of deadlocks. On PostgreSQL it also cancels a
+ * statement that exceeds the lock timeout, or waits for a prepared branch of the same transaction, which no deadlock
+ * detection sees. A session setting for that timeout would cost a round trip, be undone by a rollback to a savepoint, and
+ * stay on the pooled connection. A single thread runs only while branches are active, and queries the server only about
+ * slow statements. Thread-safe.
  */
-final class LockWaitWatchdog {
+public final class LockWaitWatchdog {
 
     private static final Logger LOG = LoggerFactory.getLogger(LockWaitWatchdog.class);
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration SLOW_THRESHOLD = Duration.ofMillis(250);
     private static final int IDLE_TICKS = 100;
 
-    private final LockInspector inspector;
+    private final LockViews views;
     private final Runnable onTick;
     private final Set<StatementWait> branches;
     private final ThreadFactory threads;
@@ -39,34 +41,36 @@ final class LockWaitWatchdog {
     private boolean failureLogged;
 
     /** {@code onTick} runs on the watchdog thread at each tick, and must not block. */
-    LockWaitWatchdog(LockInspector inspector, Runnable onTick) {
-        this(inspector, onTick, ConcurrentHashMap.newKeySet(), DaemonThreads.named("concordat-branch-watch"));
+    public LockWaitWatchdog(LockViews views, Runnable onTick) {
+        this(views, onTick, ConcurrentHashMap.newKeySet(), DaemonThreads.named("concordat-branch-watch"));
     }
 
-    LockWaitWatchdog(LockInspector inspector, Runnable onTick, Set<StatementWait> branches, ThreadFactory threads) {
-        this.inspector = inspector;
+    LockWaitWatchdog(LockViews views, Runnable onTick, Set<StatementWait> branches, ThreadFactory threads) {
+        this.views = views;
         this.onTick = onTick;
         this.branches = branches;
         this.threads = threads;
     }
 
     /** Reports waits for deadlock detection from now on. Only the first call for a server process has an effect. */
-    void reportTo(WaitReporter reporter, DatabaseIdentity database) {
+    public void reportTo(WaitReporter reporter, String server) {
         WaitReports current = reports;
-        if (current == null || !current.database().equals(database)) {
-            reports = new WaitReports(reporter.open(), database, inspector, this::cancelQuietly);
+        if (current == null || !current.server().equals(server)) {
+            reports = new WaitReports(reporter.open(), server, this::endVictim);
         }
     }
 
-    void add(StatementWait branch) {
+    public void add(StatementWait branch) {
         branches.add(branch);
         if (!running) {
             start();
         }
     }
 
-    void remove(StatementWait branch) {
+    public void remove(StatementWait branch) {
         branches.remove(branch);
+        // No cancellation may reach the session once it does other work.
+        branch.afterStatement();
     }
 
     private synchronized void start() {
@@ -116,28 +120,44 @@ final class LockWaitWatchdog {
                 .map(branch -> new SlowStatement(branch, branch.stamp()))
                 .filter(statement -> statement.branch().isSlow(SLOW_THRESHOLD))
                 .toList();
-        List<LockInspector.Wait> waits = slow.isEmpty()
-                ? List.of()
-                : inspector.waits(slow.stream()
-                        .map(statement -> statement.branch().backend())
-                        .toList());
+        Optional<LockViews.Observation> observed = slow.isEmpty()
+                ? Optional.of(LockViews.Observation.NONE)
+                : views.observe(slow.stream().map(SlowStatement::branch).toList(), isReporting);
+        if (observed.isEmpty()) {
+            return;
+        }
         for (SlowStatement statement : slow) {
-            evaluate(statement, waits);
+            evaluate(statement, observed.get().waits());
         }
         if (currentReports != null && isReporting) {
             currentReports.send(
                     slow,
-                    waits,
+                    observed.get(),
                     branches.stream()
                             .filter(branch -> branch.isOlderThan(SLOW_THRESHOLD))
                             .toList());
         }
     }
 
+    /** A branch whose statement is canceled is rolled back by its own thread, or else after the next report. */
+    private void endVictim(DeadlockView deadlock, List<SlowStatement> slow) {
+        for (StatementWait branch : branches) {
+            if (branch.key().transaction().value().equals(deadlock.victim())) {
+                slow.stream()
+                        .filter(statement -> statement.branch().equals(branch))
+                        .findAny()
+                        .ifPresentOrElse(
+                                statement -> cancelQuietly(
+                                        statement, new StatementWait.CancelReason.Deadlock(deadlock.cycle())),
+                                () -> branch.onVictim(deadlock.cycle()));
+            }
+        }
+    }
+
     private void cancelQuietly(SlowStatement statement, StatementWait.CancelReason reason) {
         try {
             cancel(statement, reason);
-        } catch (SQLException e) {
+        } catch (SQLException | DataAccessException e) {
             LOG.warn(
                     "Could not cancel the statement of a deadlock's victim, transaction={}",
                     statement.branch().key().transaction(),
@@ -148,8 +168,8 @@ final class LockWaitWatchdog {
     /** A statement that has run for a while, with the stamp that identifies it. */
     record SlowStatement(StatementWait branch, long stamp) {}
 
-    private void evaluate(SlowStatement statement, List<LockInspector.Wait> waits) throws SQLException {
-        for (LockInspector.Wait wait : waits) {
+    private void evaluate(SlowStatement statement, List<LockViews.Wait> waits) throws SQLException {
+        for (LockViews.Wait wait : waits) {
             if (wait.backend() == statement.branch().backend()) {
                 StatementWait.CancelReason reason = cancelReason(statement.branch(), wait);
                 if (reason != null) {
@@ -160,7 +180,7 @@ final class LockWaitWatchdog {
         }
     }
 
-    private static StatementWait.@Nullable CancelReason cancelReason(StatementWait branch, LockInspector.Wait wait) {
+    private static StatementWait.@Nullable CancelReason cancelReason(StatementWait branch, LockViews.Wait wait) {
         Optional<BranchKey> holder = Optional.ofNullable(wait.holder()).flatMap(Gid::branchOf);
         if (holder.isPresent() && holder.get().transaction().equals(branch.key().transaction())) {
             return new StatementWait.CancelReason.OwnBranch(holder.get(), wait.lockDescription());
@@ -180,8 +200,6 @@ final class LockWaitWatchdog {
                 statement.branch().key().transaction(),
                 statement.branch().key().branch(),
                 reason);
-        if (!statement.branch().cancel(reason, statement.stamp())) {
-            inspector.cancel(statement.branch().backend());
-        }
+        statement.branch().cancel(reason, statement.stamp(), views);
     }
 }

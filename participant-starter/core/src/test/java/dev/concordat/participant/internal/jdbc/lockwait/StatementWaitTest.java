@@ -1,8 +1,11 @@
-package dev.concordat.participant.internal.jdbc.postgresql;
+package dev.concordat.participant.internal.jdbc.lockwait;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
@@ -20,6 +23,7 @@ class StatementWaitTest {
 
     private final StatementWait branch = on(7);
     private final Statement statement = mock();
+    private final LockViews server = mock();
 
     private static StatementWait on(int backend) {
         return new StatementWait(
@@ -49,11 +53,43 @@ class StatementWaitTest {
 
     @Test
     void knownStatementIsCancelledThroughTheDriver() throws SQLException {
-        assertThat(branch.cancel(LATE, branch.stamp())).as("none is known").isFalse();
+
         branch.beforeStatement(statement);
 
-        assertThat(branch.cancel(LATE, branch.stamp())).isTrue();
+        branch.cancel(LATE, branch.stamp(), server);
 
         verify(statement).cancel();
+        verifyNoInteractions(server);
+    }
+
+    @Test
+    void finishedStatementIsNotMistakenForTheNextOne() throws SQLException {
+        branch.beforeStatement(statement);
+        long stamp = branch.stamp();
+        await().until(() -> System.nanoTime() != stamp);
+        branch.afterStatement();
+
+        branch.cancel(LATE, stamp, server);
+
+        verifyNoInteractions(statement, server);
+        assertThat(branch.cancelReason()).isNull();
+    }
+
+    @Test
+    void sessionIsNotReusedWhileItsCancellationIsInFlight() throws Exception {
+        Thread owner = new Thread(branch::afterStatement);
+        doAnswer(call -> {
+                    owner.start();
+                    await().until(() -> owner.getState() == Thread.State.WAITING || !owner.isAlive());
+                    return assertThat(owner.isAlive()).isTrue();
+                })
+                .when(statement)
+                .cancel();
+        branch.beforeStatement(statement);
+
+        branch.cancel(LATE, branch.stamp(), server);
+
+        owner.join();
+        assertThat(branch.isSlow(Duration.ZERO)).isFalse();
     }
 }

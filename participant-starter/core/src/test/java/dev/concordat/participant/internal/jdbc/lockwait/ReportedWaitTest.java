@@ -1,14 +1,14 @@
-package dev.concordat.participant.internal.jdbc.postgresql;
+package dev.concordat.participant.internal.jdbc.lockwait;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A transaction whose wait the coordinators know can be a deadlock's victim, so it must not commit in one phase. */
@@ -22,14 +22,13 @@ class ReportedWaitTest {
     @Test
     void marksOnlyTheBranchThatWaitsForALock() {
         List<StatementWait> open = List.of(branch(1), branch(2));
-        WaitReports reports =
-                new WaitReports(mock(), new DatabaseIdentity("server", 1, 1), mock(), (statement, reason) -> {});
+        WaitReports reports = new WaitReports(mock(), "server", (deadlock, slow) -> {});
 
         reports.send(
                 open.stream()
                         .map(branch -> new LockWaitWatchdog.SlowStatement(branch, branch.stamp()))
                         .toList(),
-                List.of(new LockInspector.Wait(1, Duration.ZERO, null, null)),
+                new LockViews.Observation(List.of(new LockViews.Wait(1, Duration.ZERO, null, null)), Map.of()),
                 open);
 
         assertThat(open).map(StatementWait::wasReported).containsExactly(true, false);

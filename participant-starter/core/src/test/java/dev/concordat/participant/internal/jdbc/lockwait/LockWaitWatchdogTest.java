@@ -1,6 +1,7 @@
-package dev.concordat.participant.internal.jdbc.postgresql;
+package dev.concordat.participant.internal.jdbc.lockwait;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.BranchId;
@@ -10,7 +11,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that every branch has a watcher thread. */
 class LockWaitWatchdogTest {
@@ -37,11 +37,10 @@ class LockWaitWatchdogTest {
         }
     };
 
-    private final LockWaitWatchdog watch =
-            new LockWaitWatchdog(new LockInspector(new DriverManagerDataSource()), () -> {}, branches, task -> {
-                started.incrementAndGet();
-                return new Thread(() -> {});
-            });
+    private final LockWaitWatchdog watch = new LockWaitWatchdog(mock(), () -> {}, branches, task -> {
+        started.incrementAndGet();
+        return new Thread(() -> {});
+    });
 
     @Test
     void branchThatBeginsWhileTheWatcherStopsIsStillWatched() {
