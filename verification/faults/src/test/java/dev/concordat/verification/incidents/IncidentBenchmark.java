@@ -2,7 +2,10 @@ package dev.concordat.verification.incidents;
 
 import static dev.concordat.verification.incidents.ScriptServices.call;
 import static dev.concordat.verification.incidents.ScriptServices.isLocked;
+import static dev.concordat.verification.incidents.ScriptServices.writes;
 import static dev.concordat.verification.site.ServiceProcess.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.faults.Fault;
 import dev.concordat.verification.site.Release;
@@ -10,9 +13,12 @@ import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +41,8 @@ class IncidentBenchmark {
             "5s",
             "concordat.participant.lock-timeout",
             "2s");
+
+    private static final String DEADLOCK = "two orders lock rows in PostgreSQL and MariaDB in opposite order";
 
     /** The connection pools on the server, plus two. */
     private static final int MINIMUM_SLOTS = 42;
@@ -65,6 +73,7 @@ class IncidentBenchmark {
                 "a hot row is held for 300 ms, four times a second",
                 site -> beside(
                         site, 20, new SteadyLoad(4, () -> site.order("hot", call(site.stockUrl, 1), "sleep 300"))));
+        measure(DEADLOCK, site -> deadlocks(site, 3));
         measure("64 orders arrive at once", IncidentBenchmark::burst);
         measure("the coordinator pauses for 6 s, at twice the load", IncidentBenchmark::pauseCoordinator);
         measure("a stock instance is frozen, and leaves nginx after 3 s", IncidentBenchmark::freezeStock);
@@ -73,6 +82,17 @@ class IncidentBenchmark {
         measure("the same, 3 s after it has left nginx", site -> deploy(site, true));
         sites.forEach(site -> site.replaceStocks(Map.of("concordat.participant.url", ClosedPort.URL)));
         measure("the stock instances cannot reach each other", IncidentBenchmark::separateStocks);
+    }
+
+    /** Runs one incident at one site. With {@code -Dtest.mysql}, the payment service uses that server, whatever its version. */
+    @Test
+    void oppositeLockOrders() throws IOException {
+        Map<String, String> settings = new HashMap<>(DEFAULTS);
+        settings.put("concordat.participant.mysql-deadlock-detection", "true");
+        sites.add(new IncidentSite(null, MINIMUM_SLOTS, settings));
+        warmUp(400);
+
+        measure(DEADLOCK, site -> deadlocks(site, 10));
     }
 
     private void measure(String incident, Function<IncidentSite, String> run) {
@@ -104,6 +124,47 @@ class IncidentBenchmark {
         return orders.stream()
                         .filter(order -> !order.join().equals(ScriptApplication.COMMITTED))
                         .count() + " / – / " + orders.size();
+    }
+
+    /** Closes one cycle after another, and measures from then until the survivor's response. The victim's database alternates. */
+    private static String deadlocks(IncidentSite site, int cycles) {
+        List<String> calls = List.of(call(site.stockUrl, 5), call(site.payment.url(), 5));
+        List<Long> survivorMillis = new ArrayList<>();
+        SteadyLoad load = orders(site);
+        for (int cycle = 0; cycle < cycles; cycle++) {
+            survivorMillis.addAll(deadlock(site, cycle % 2 == 0 ? calls : calls.reversed()));
+        }
+        String others = load.finish();
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(List.of(writes(site.stockRows, 5), writes(site.paymentRows, 5)))
+                        .containsOnly(survivorMillis.size()));
+        LongSummaryStatistics millis =
+                survivorMillis.stream().mapToLong(Long::longValue).summaryStatistics();
+        return others + ", " + millis.getCount() + " survivors of " + cycles + " cycles"
+                + (survivorMillis.isEmpty() ? "" : " after " + millis.getMin() + " to " + millis.getMax() + " ms");
+    }
+
+    /** Returns the milliseconds that each committed transaction took. */
+    private static List<Long> deadlock(IncidentSite site, List<String> calls) {
+        List<CompletableFuture<String>> transactions = new ArrayList<>();
+        for (int side = 0; side < 2; side++) {
+            transactions.add(site.services.run(
+                    site.orders.get(side), "crossing", calls.get(side), "pause", calls.get(1 - side)));
+            site.services.awaitPaused(site.orders.get(side), 1);
+        }
+        List<Long> millis = new CopyOnWriteArrayList<>();
+        site.services.resume(site.orders.getFirst(), 1);
+        long start = System.nanoTime();
+        site.services.resume(site.orders.getLast(), 1);
+        transactions.stream()
+                .map(transaction -> transaction.thenAccept(result -> {
+                    if (result.equals(ScriptApplication.COMMITTED)) {
+                        millis.add(Duration.ofNanos(System.nanoTime() - start).toMillis());
+                    }
+                }))
+                .toList()
+                .forEach(CompletableFuture::join);
+        return millis;
     }
 
     private static String pauseCoordinator(IncidentSite site) {

@@ -43,13 +43,13 @@ final class IncidentSite implements AutoCloseable {
     private final AtomicInteger transactions = new AtomicInteger();
     private final Map<String, String> settings;
     private final Database orderRows;
-    private final Database paymentRows;
-    private final JavaProcess payment;
     private final List<Nginx> proxies = new ArrayList<>();
 
     final JavaProcess coordinator;
     final ScriptServices services;
     final Database stockRows;
+    final Database paymentRows;
+    final JavaProcess payment;
     final List<JavaProcess> orders;
     volatile List<JavaProcess> stocks = List.of();
 
@@ -66,7 +66,7 @@ final class IncidentSite implements AutoCloseable {
         services = new ScriptServices(release, coordinator.url());
         orderRows = withItems(postgres.createDatabase("orders"));
         stockRows = withItems(postgres.createDatabase("stock"));
-        paymentRows = withItems(mariaDb.createDatabase("payment"));
+        paymentRows = withItems(mariaDb.grantLockViews(mariaDb.createDatabase("payment")));
         orders = List.of(services.start(orderRows, settings), services.start(orderRows, settings));
         payment = services.start(paymentRows, settings);
         replaceStocks(Map.of());
