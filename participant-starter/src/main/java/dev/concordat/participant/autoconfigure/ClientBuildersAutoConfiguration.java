@@ -54,7 +54,7 @@ class ClientBuildersAutoConfiguration {
         static BeanPostProcessor concordatRestTemplateBuilderBeans(
                 ObjectProvider<PropagatingRestClientCustomizer> customizer) {
             return new BeanReplacer(bean -> bean.getClass() == RestTemplateBuilder.class
-                    ? ((RestTemplateBuilder) bean).additionalCustomizers(customizer.getObject())
+                    ? customizer.getObject().addTo((RestTemplateBuilder) bean)
                     : bean);
         }
     }

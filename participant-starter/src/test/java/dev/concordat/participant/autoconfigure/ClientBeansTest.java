@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.participant.internal.adapter.springweb.NonRedirectingRequestFactory;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
@@ -44,6 +45,9 @@ import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerBeanPo
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.ClientRequest;
@@ -99,6 +103,33 @@ class ClientBeansTest {
                 }));
 
         assertThat(branches).containsExactly("1", "2", "3", "4", "5", "6", "7");
+    }
+
+    @Test
+    void clientsThatLoseTheInterceptorEnlistEachCallOnce() {
+        ClientHttpRequestFactory jdk = new JdkClientHttpRequestFactory();
+        ClientHttpRequestFactory factory = new NonRedirectingRequestFactory(jdk, () -> jdk, false);
+        ClientHttpRequestInterceptor own = (request, body, next) -> next.execute(request, body);
+
+        runner.withUserConfiguration(HandMade.class)
+                .run(context -> inTransaction(context, beans -> {
+                    RestTemplateBuilder templates =
+                            beans.getBean(RestTemplateBuilder.class).requestFactory(() -> factory);
+                    templates.customizers(List.of()).build().getForEntity(instance, Void.class);
+                    templates
+                            .customizers(each -> each.setInterceptors(List.of(own)))
+                            .build()
+                            .getForEntity(instance, Void.class);
+                    RestTemplate replaced = templates.build();
+                    replaced.setInterceptors(List.of(own));
+                    get(RestClient.create(replaced), instance.toString());
+                    RestClient.Builder clients =
+                            beans.getBean(RestClient.Builder.class).requestFactory(factory);
+                    get(clients.build(), instance.toString());
+                    get(clients.requestInterceptors(List::clear).build(), instance.toString());
+                }));
+
+        assertThat(branches).containsExactly("1", "2", "3", "4", "5");
     }
 
     @Test

@@ -1,9 +1,13 @@
 package dev.concordat.participant.internal.spring.boot;
 
+import dev.concordat.participant.internal.adapter.springweb.FallbackInterceptor;
 import dev.concordat.participant.internal.adapter.springweb.RestClients;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import org.springframework.boot.web.client.RestClientCustomizer;
+import org.springframework.boot.web.client.RestTemplateBuilder;
 import org.springframework.boot.web.client.RestTemplateCustomizer;
+import org.springframework.boot.web.client.RestTemplateRequestCustomizer;
+import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
@@ -15,6 +19,12 @@ public final class PropagatingRestClientCustomizer implements RestClientCustomiz
     /** Creates a customizer that adds this interceptor. */
     public PropagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
         this.interceptor = interceptor;
+    }
+
+    /** Returns a builder with this customizer, and with a fallback because {@code customizers(...)} replaces it. */
+    public RestTemplateBuilder addTo(RestTemplateBuilder builder) {
+        RestTemplateRequestCustomizer<ClientHttpRequest> fallback = new FallbackInterceptor(interceptor)::initialize;
+        return builder.additionalCustomizers(this).additionalRequestCustomizers(fallback);
     }
 
     @Override

@@ -25,7 +25,6 @@ final class DeferredRequest extends AbstractClientHttpRequest {
     private final HttpMethod method;
     private final NonRedirectingRequestFactory factories;
     private final FastByteArrayOutputStream body = new FastByteArrayOutputStream();
-    private List<ClientHttpRequestInterceptor> interceptors = List.of();
 
     DeferredRequest(URI uri, HttpMethod method, NonRedirectingRequestFactory factories) {
         this.uri = uri;
@@ -33,15 +32,14 @@ final class DeferredRequest extends AbstractClientHttpRequest {
         this.factories = factories;
     }
 
-    void interceptWith(ClientHttpRequestInterceptor interceptor) {
-        interceptors = List.of(interceptor);
-    }
-
     @Override
     protected ClientHttpResponse executeInternal(HttpHeaders headers) throws IOException {
-        return interceptors.isEmpty()
-                ? factories.execute(this)
-                : send(new InterceptingClientHttpRequestFactory(factories, interceptors));
+        ClientHttpRequestInterceptor missed = FallbackInterceptor.detach(this).orElse(null);
+        if (missed == null) {
+            return factories.execute(this);
+        }
+        InterceptorRestorer.markRestored(this);
+        return send(new InterceptingClientHttpRequestFactory(factories, List.of(missed)));
     }
 
     ClientHttpResponse send(ClientHttpRequestFactory factory) throws IOException {

@@ -34,26 +34,28 @@ final class InterceptorRestorer implements ClientHttpRequestInitializer {
     }
 
     /**
-     * Whether the request's template had lost the interceptor. Released programs call third parties through such templates, so
+     * Whether the request's client had lost the interceptor. Released programs call third parties through such clients, so
      * strict mode sends the read-only marker to an unlisted host instead of rejecting the request.
      */
     static boolean isRestored(HttpRequest request) {
         return request.getAttributes().containsKey(ATTRIBUTE);
     }
 
+    static void markRestored(HttpRequest request) {
+        request.getAttributes().put(ATTRIBUTE, true);
+    }
+
     @Override
     public synchronized void initialize(ClientHttpRequest request) {
         List<ClientHttpRequestInterceptor> chain = new ArrayList<>(template.getInterceptors());
-        if (chain.isEmpty() && request instanceof DeferredRequest deferred) {
-            // Without interceptors, the template has bypassed its list.
-            deferred.interceptWith(interceptor);
-            restored = true;
-        } else if (!chain.isEmpty() && !RestClients.hasInterceptor(chain)) {
+        // The request may not read this list: it is empty, another thread replaces it, or a RestClient has a copy.
+        new FallbackInterceptor(interceptor).initialize(request);
+        if (!chain.isEmpty() && !RestClients.hasInterceptor(chain)) {
             RestClients.insert(template.getInterceptors(), interceptor);
             restored = true;
         }
         if (restored) {
-            request.getAttributes().put(ATTRIBUTE, true);
+            markRestored(request);
         }
     }
 }

@@ -32,6 +32,11 @@ public final class RestClients {
     public static boolean customize(RestClient.Builder builder, BranchPropagationInterceptor interceptor) {
         boolean[] changed = new boolean[1];
         builder.requestInterceptors(chain -> changed[0] = insert(chain, interceptor));
+        builder.requestInitializers(initializers -> {
+            if (initializers.stream().noneMatch(FallbackInterceptor.class::isInstance)) {
+                initializers.add(new FallbackInterceptor(interceptor));
+            }
+        });
         // The builder has no getter.
         if (SpringWebMember.OBSERVATIONS.getUnlessForeign(builder) instanceof ObservationRegistry registry) {
             builder.observationRegistry(CallFailures.addTo(registry));

@@ -39,6 +39,7 @@ public final class SpringWebAdapter {
 
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
+        FallbackInterceptor.detach(request);
         ApplicationCall whole = request.getAttributes().get(CallFailures.ATTRIBUTE) instanceof ApplicationCall earlier
                 ? earlier
                 : new ApplicationCall();
