@@ -34,7 +34,7 @@ class LinksTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", ".git", "raw");
+    private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", ".git", "raw", "node_modules");
     private static final Pattern SOURCE = Pattern.compile(".*\\.(java|js|json|xml|ya?ml|tla|sh|py|env|service)");
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());

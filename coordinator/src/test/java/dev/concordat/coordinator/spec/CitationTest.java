@@ -50,7 +50,7 @@ class CitationTest {
 
     private static final Pattern TEXT =
             Pattern.compile(".*\\.(java|md|proto|sql|yaml|yml|tla|sh|py)|.*fault-matrix\\.txt");
-    private static final Set<String> NO_TEXTS = Set.of("target", ".git", "raw");
+    private static final Set<String> NO_TEXTS = Set.of("target", ".git", "raw", "node_modules");
 
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*[a-z](?:IT|Test))(?:\\.(\\w+))?`");
 

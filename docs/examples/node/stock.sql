@@ -1,0 +1,2 @@
+create table stock (item text primary key, available integer not null);
+insert into stock values ('book', 10), ('pen', 10);
