@@ -98,8 +98,8 @@ class PlainCallerIT {
         TypeScriptClient client = TypeScriptClient.build(directory);
         String coordinator = SharedServers.shared().coordinator().toString();
 
-        TypeScriptClient.Result failed = client.transfer(coordinator, shop + add + "?fail=true", stock + add);
-        TypeScriptClient.Result committed = client.transfer(coordinator, shop + add, stock + add);
+        NpmProject.Result failed = client.transfer(coordinator, shop + add + "?fail=true", stock + add);
+        NpmProject.Result committed = client.transfer(coordinator, shop + add, stock + add);
 
         assertThat(failed.code()).isNotZero();
         assertThat(failed.output()).contains("responded 422");
