@@ -104,7 +104,7 @@ public final class LockWaitWatchdog {
     }
 
     /** Marks the watchdog as stopped if no branch is active; returns whether the calling thread may exit. */
-    synchronized boolean stopIfIdle() {
+    public synchronized boolean stopIfIdle() {
         // The order matters: a branch that is added concurrently either restarts the watchdog or is seen here.
         running = false;
         if (!branches.isEmpty()) {

@@ -108,7 +108,7 @@ class EnlistingConnectionCloseTest {
     @Test
     void brokenConnectionRollsBackItsBranch() throws SQLException {
         BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
-        Connection own = new EnlistingConnection(broken, fixture.enlistment, server::getConnection);
+        Connection own = new EnlistingConnection(broken, fixture.enlistment, () -> server.getConnection());
         own.setAutoCommit(false);
         update(own, INSERT);
         doReturn(true).when(broken).isClosed();
@@ -125,7 +125,7 @@ class EnlistingConnectionCloseTest {
     @Test
     void failedRollbackIsReportedWithTheOriginalFailure() throws SQLException {
         BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
-        Connection own = new EnlistingConnection(broken, fixture.enlistment, server::getConnection);
+        Connection own = new EnlistingConnection(broken, fixture.enlistment, () -> server.getConnection());
         own.setAutoCommit(false);
         update(own, INSERT);
         server.failOn("prepare transaction", "42710");
