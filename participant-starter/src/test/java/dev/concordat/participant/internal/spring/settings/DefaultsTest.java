@@ -110,6 +110,17 @@ class DefaultsTest {
                         "concordat.propagation.accept-tickets", "true"));
     }
 
+    @Test
+    void secondSetAddsFourSettingsTo2027() {
+        assertThat(Defaults.SETS.get("2027-2"))
+                .containsAllEntriesOf(Defaults.SETS.get("2027"))
+                .containsEntry("concordat.propagation.abort-on-undone-call", "true")
+                .containsEntry("concordat.participant.undeclared-session-settings", "reject")
+                .containsEntry("concordat.participant.mysql-deadlock-detection", "true")
+                .containsEntry("concordat.outbox.rocketmq", "true")
+                .hasSize(9);
+    }
+
     @ParameterizedTest
     @MethodSource("sources")
     void anySourceSelectsTheDefaults(Source source) {

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.spring.report;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
+import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
 import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
@@ -35,7 +36,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
     public void onApplicationEvent(ApplicationReadyEvent ready) {
         LOG.info(
                 "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
-                        + " paddedXaNames={}, acceptTickets={}",
+                        + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
+                        + " mysqlDeadlockDetection={}, rocketmqOutbox={}",
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
@@ -45,7 +47,12 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                         .name()
                         .toLowerCase(Locale.ROOT),
                 XaNameProperties.isSet(environment),
-                SignatureProperties.read(environment).allowsTickets());
+                SignatureProperties.read(environment).allowsTickets(),
+                UndoneCallProperties.isSet(environment),
+                Defaults.get(environment, "concordat.participant.undeclared-session-settings", String.class)
+                        .orElse("warn"),
+                Defaults.isSet(environment, "concordat.participant.mysql-deadlock-detection"),
+                Defaults.isSet(environment, "concordat.outbox.rocketmq"));
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 

@@ -71,9 +71,11 @@ class ParticipationReportTest {
         assertThat(output)
                 .contains(
                         "defaults=none, singleTransaction=false, strict=false, missingTransactional=warn,"
-                                + " paddedXaNames=false, acceptTickets=false",
+                                + " paddedXaNames=false, acceptTickets=false, abortOnUndoneCall=false,"
+                                + " undeclaredSessionSettings=warn, mysqlDeadlockDetection=false, rocketmqOutbox=false",
                         "defaults=2027-2, singleTransaction=true, strict=false, missingTransactional=reject,"
-                                + " paddedXaNames=true, acceptTickets=true")
+                                + " paddedXaNames=true, acceptTickets=true, abortOnUndoneCall=true,"
+                                + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, rocketmqOutbox=true")
                 .doesNotContain("a-secret");
     }
 
