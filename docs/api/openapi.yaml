@@ -1980,8 +1980,8 @@ components:
         calls:
           type: integer
           format: int32
-          description: The number of successful calls that carried the context. A
-            repeated call counts once
+          description: The number of calls that participated and succeeded. A repeated
+            call counts once
         timeout:
           type: string
           format: duration

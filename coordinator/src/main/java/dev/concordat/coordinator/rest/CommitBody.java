@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A {@link CommitRequest} with the field that the released record has no component for. */
 @Schema(name = "CommitRequest")
 record CommitBody(
-        @Schema(description = "The number of successful calls that carried the context. A repeated call counts once")
+        @Schema(description = "The number of calls that participated and succeeded. A repeated call counts once")
         @Nullable
         Integer calls,
 

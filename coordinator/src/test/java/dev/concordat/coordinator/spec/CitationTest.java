@@ -81,6 +81,7 @@ class CitationTest {
             "DataSourceProxyXA",
             "EventSource",
             "GlobalLock",
+            "MultiTenantConnectionProvider",
             "JtaTransactionManager",
             "LocalTCC",
             "NullNode",

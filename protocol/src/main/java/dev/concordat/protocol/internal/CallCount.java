@@ -14,7 +14,8 @@ public final class CallCount {
     /** The detail of the response to a commit that lacks the count. It omits the reported number, which proves nothing if copied. */
     public static final String MISSING =
             "The commit needs the number of calls, so nothing was decided. Send {\"calls\": n},"
-                    + " where n is the number of your calls with this transaction's context that succeeded. A call that you"
+                    + " where n is the number of your calls that succeeded and participated, as their response header"
+                    + " Concordat-Call shows. A call that you"
                     + " repeated counts once.";
 
     /** The end of the text of an abort with fewer reported calls than expected, in every version. */
