@@ -133,6 +133,20 @@ class ClientsAutoConfigurationTest {
         });
     }
 
+    /** Spring knows the class of this bean only after the first parameter has created it. */
+    record BuilderUser(ClientHttpRequestFactoryBuilder<?> byInterface, JdkClientHttpRequestFactoryBuilder byClass) {}
+
+    @Test
+    void springBootsOwnBuilderCanBeInjectedByClassOnceItExists() {
+        runner.withPropertyValues("spring.http.clients.imperative.factory=jdk")
+                .withBean(BuilderUser.class)
+                .run(context -> {
+                    BuilderUser user = context.getBean(BuilderUser.class);
+                    assertThat(user.byInterface().build()).isInstanceOf(NonRedirectingRequestFactory.class);
+                    assertThat(user.byClass().build()).isInstanceOf(JdkClientHttpRequestFactory.class);
+                });
+    }
+
     static class OwnBuilders {
 
         @Bean

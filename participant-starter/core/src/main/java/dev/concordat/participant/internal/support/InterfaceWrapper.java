@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.support;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -16,7 +17,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
  * Wraps the beans of an interface whose implementations are final, so that no proxy can have their class. A bean that is
- * declared by the interface is replaced. One that is declared by its class stays for injection by that class, and its
+ * declared by the interface is replaced. If it is the only one, the original can be injected by its class once it exists, as
+ * in plain Spring. One that is declared by its class stays for injection by that class, and its
  * wrapper becomes a second bean, which takes precedence wherever the interface is injected.
  */
 public final class InterfaceWrapper implements BeanFactoryPostProcessor, BeanPostProcessor {
@@ -26,6 +28,7 @@ public final class InterfaceWrapper implements BeanFactoryPostProcessor, BeanPos
     private final Class<?> type;
     private final Class<?> wrapper;
     private final Set<String> kept = new HashSet<>();
+    private Consumer<Object> onReplaced = original -> {};
 
     /** The only constructor of {@code wrapper} takes the bean. */
     public <T> InterfaceWrapper(Class<T> type, Class<? extends T> wrapper) {
@@ -35,7 +38,12 @@ public final class InterfaceWrapper implements BeanFactoryPostProcessor, BeanPos
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        for (String name : beans.getBeanNamesForType(type, true, false)) {
+        String[] names = beans.getBeanNamesForType(type, true, false);
+        if (names.length == 1 && beans.getBeanNamesForType(type, false, false).length == 1) {
+            // Such a dependency has neither qualifiers nor a scope.
+            onReplaced = original -> beans.registerResolvableDependency(original.getClass(), original);
+        }
+        for (String name : names) {
             Class<?> declared = beans.getType(name, false);
             if (declared != null && !declared.isAssignableFrom(wrapper) && beans.containsBeanDefinition(name)) {
                 String exposed =
@@ -71,8 +79,10 @@ public final class InterfaceWrapper implements BeanFactoryPostProcessor, BeanPos
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return type.isInstance(bean) && !wrapper.isInstance(bean) && !kept.contains(name)
-                ? BeanUtils.instantiateClass(BeanUtils.getResolvableConstructor(wrapper), bean)
-                : bean;
+        if (!type.isInstance(bean) || wrapper.isInstance(bean) || kept.contains(name)) {
+            return bean;
+        }
+        onReplaced.accept(bean);
+        return BeanUtils.instantiateClass(BeanUtils.getResolvableConstructor(wrapper), bean);
     }
 }
