@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.jdbc.dialect.PoolInternals;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,7 +42,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -86,6 +91,35 @@ class InjectionByClassIT {
         }
     }
 
+    static class RouterWithField extends Router {
+        public String tenant = "red";
+    }
+
+    /** Unwraps to its target, as P6Spy does. */
+    static class Decorator extends AbstractDataSource {
+
+        private final DataSource target;
+
+        Decorator(DataSource target) {
+            this.target = target;
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return target.getConnection();
+        }
+
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            return target.getConnection(user, password);
+        }
+
+        @Override
+        public <T> T unwrap(Class<T> type) throws SQLException {
+            return target.unwrap(type);
+        }
+    }
+
     record Injected(
             HikariDataSource pool,
             Router router,
@@ -126,6 +160,26 @@ class InjectionByClassIT {
         @Bean
         FinalSource finalSource(Database database) {
             return new FinalSource(database);
+        }
+
+        @Bean
+        DataSource derived(DataSource pool) {
+            HikariDataSource derived =
+                    (HikariDataSource) DataSourceBuilder.derivedFrom(pool).build();
+            derived.setMinimumIdle(0);
+            return derived;
+        }
+
+        @Bean
+        DataSource decorated(Database database) {
+            return new Decorator(new FinalSource(database));
+        }
+
+        @Bean
+        DataSource withField(Database database) {
+            Router router = new RouterWithField();
+            router.setTargetDataSources(Map.of("red", new FinalSource(database)));
+            return router;
         }
 
         @Bean
@@ -228,7 +282,7 @@ class InjectionByClassIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pool", "refreshed", "router", "finalSource", "transactionAware"})
+    @ValueSource(strings = {"pool", "refreshed", "router", "finalSource", "transactionAware", "derived"})
     void connectionsParticipateBeforeAndAfterARefresh(String bean) {
         DataSource source = context.getBean(bean, DataSource.class);
 
@@ -265,6 +319,36 @@ class InjectionByClassIT {
         assertThat(injected.pool().unwrap(HikariDataSource.class)).isExactlyInstanceOf(HikariDataSource.class);
         assertThat(injected.pool().unwrap(DataSource.class)).isSameAs(injected.pool());
         assertThat(injected.labelled().label()).isEqualTo("final");
+    }
+
+    @Test
+    void poolThatIsDerivedFromABeanIsAnOrdinaryPool() throws SQLException {
+        HikariDataSource derived = context.getBean("derived", HikariDataSource.class);
+
+        assertThat(PoolInternals.isPlainPool(derived.unwrap(HikariDataSource.class)))
+                .isTrue();
+    }
+
+    /** Spring Boot does this for {@code spring.flyway.user}. */
+    @Test
+    void settingsCanBeDerivedThroughADecorator() throws SQLException {
+        DataSource decorated = context.getBean("decorated", DataSource.class);
+        DataSource unwrapped = decorated.unwrap(DataSource.class);
+
+        abortAfter(() -> write(unwrapped, "unwrapped"));
+
+        assertThat(takeNotes()).isEmpty();
+        assertThat(DataSourceBuilder.derivedFrom(decorated)
+                        .type(SimpleDriverDataSource.class)
+                        .build()
+                        .getUrl())
+                .isEqualTo(database.url());
+    }
+
+    @Test
+    void classWithAPublicFieldIsNotProxied() {
+        assertThat(DataSourceUnwrapper.unwrap(context.getBean("withField", DataSource.class), RouterWithField.class))
+                .hasFieldOrPropertyWithValue("tenant", "red");
     }
 
     @Test

@@ -68,6 +68,15 @@ public final class TransparentProxy {
                 : null;
     }
 
+    /**
+     * Returns the class whose code the object runs. {@code DataSourceBuilder.derivedFrom} instantiates the class of a proxy,
+     * and that instance has no handler.
+     */
+    public static Class<?> implementationOf(Object candidate) {
+        Class<?> type = candidate.getClass();
+        return candidate instanceof Factory copy && copy.getCallback(0) == null ? ClassUtils.getUserClass(type) : type;
+    }
+
     /** Returns a proxy that reveals no target to Spring. Its class is defined in the package of {@code neighbour}. */
     public static Object opaque(
             Class<?> neighbour, Class<?> superclass, List<Class<?>> interfaces, InvocationHandler handler) {

@@ -40,7 +40,9 @@ public final class OutsideSnapshotGuard {
 
     /** Whether the result of {@link #wrap} is of the DataSource's class. A final method would run on the proxy's empty fields. */
     public static boolean keepsClassOf(DataSource dataSource) {
-        Class<?> type = AopUtils.getTargetClass(dataSource);
+        Class<?> type = AopUtils.isAopProxy(dataSource)
+                ? AopUtils.getTargetClass(dataSource)
+                : TransparentProxy.implementationOf(dataSource);
         return !Modifier.isFinal(dataSource.getClass().getModifiers())
                 && Arrays.stream(type.getDeclaredConstructors())
                         .anyMatch(constructor -> !Modifier.isPrivate(constructor.getModifiers()))

@@ -51,6 +51,7 @@ public final class TypedDataSource implements InvocationHandler {
         // Spring's transaction managers replace a transaction-aware proxy with its target, which does not enlist.
         this.keepsClass = OutsideSnapshotGuard.keepsClassOf(target)
                 && allowsWrappedConnections(target.getClass())
+                && !hasPublicFields(target.getClass())
                 && !(target instanceof TransactionAwareDataSourceProxy);
     }
 
@@ -98,6 +99,11 @@ public final class TypedDataSource implements InvocationHandler {
                 && allowsWrappedConnections(candidate);
     }
 
+    /** A proxy's own fields are empty, and a write to them would not reach the target. */
+    private static boolean hasPublicFields(Class<?> type) {
+        return Stream.of(type.getFields()).anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
+    }
+
     /** Druid's methods return its own class of connection, which the starter's cannot extend. */
     private static boolean allowsWrappedConnections(Class<?> type) {
         return Stream.of(type.getMethods())
@@ -118,7 +124,9 @@ public final class TypedDataSource implements InvocationHandler {
                 ClassUtils.getMethodIfAvailable(DataSource.class, method.getName(), method.getParameterTypes());
         if (standard != null) {
             Object result = call(wrapper, standard, arguments);
-            return result == wrapper && ((Class<?>) arguments[0]).isInstance(proxy) ? proxy : result;
+            return result == wrapper && ((Class<?>) arguments[0]).isInstance(proxy) && !unwrapsFurther()
+                    ? proxy
+                    : result;
         }
         Class<?> owner = method.getDeclaringClass();
         if (owner.isInstance(wrapper) && !(keepsClass && owner.isInstance(target))) {
@@ -130,6 +138,12 @@ public final class TypedDataSource implements InvocationHandler {
         refuseIfUnenlisted(method);
         Object result = call(target, method, arguments);
         return result == target && method.getReturnType().isInstance(proxy) ? proxy : result;
+    }
+
+    /** Spring Boot unwraps a decorator such as P6Spy's to copy its pool's settings, and can continue only through the wrapper. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean unwrapsFurther() throws SQLException {
+        return DataSourceChain.isWrapperFor(target, DataSource.class) && target.unwrap(DataSource.class) != target;
     }
 
     private Connection wrap(ConnectionSupplier source) throws SQLException {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.internal.support.SpringMember;
+import dev.concordat.participant.internal.support.TransparentProxy;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -73,7 +74,7 @@ public final class PoolInternals {
     }
 
     private static boolean isImplementedIn(List<String> packages, DataSource dataSource) {
-        Method method = ReflectionUtils.findMethod(dataSource.getClass(), "getConnection");
+        Method method = ReflectionUtils.findMethod(TransparentProxy.implementationOf(dataSource), "getConnection");
         return method != null
                 && packages.stream().anyMatch(method.getDeclaringClass().getName()::startsWith);
     }

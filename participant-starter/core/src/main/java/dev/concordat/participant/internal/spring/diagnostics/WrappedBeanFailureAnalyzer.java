@@ -37,7 +37,7 @@ public class WrappedBeanFailureAnalyzer extends AbstractFailureAnalyzer<BeanNotO
                 ? change + "DataSource. For settings and statistics, call unwrap(" + required
                         + ".class) where you need them;"
                         + " connections from its result do not participate. If the class is your own, you can instead"
-                        + " remove 'final' from it and its methods."
+                        + " remove 'final' from it and its methods, and make its fields private."
                 : change
                         + "its interface. For a builder of HTTP clients, you can instead declare a @Bean method that returns "
                         + required + ".";
