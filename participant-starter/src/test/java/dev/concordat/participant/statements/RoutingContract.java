@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -59,6 +61,27 @@ abstract class RoutingContract {
         assertThat(caller.commit()).isEqualTo(2);
         assertThat(service.committed("main")).containsExactly("a", "c");
         assertThat(service.committed(other)).containsExactly("b", "d");
+    }
+
+    /** The proxy does not call {@code setReadOnly} on the connections of its read-only target. */
+    @Test
+    void writeAfterAReadInAReadOnlySessionReachesTheWritablePool() throws Exception {
+        LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(service.dataSource("serializable"));
+        lazy.setReadOnlyDataSource(service.dataSource("readOnlySessions"));
+        JdbcTemplate jdbc = new JdbcTemplate(lazy);
+        TransactionTemplate writing = new TransactionTemplate(new JdbcTransactionManager(lazy));
+        TransactionTemplate reading = new TransactionTemplate(new JdbcTransactionManager(lazy));
+        reading.setReadOnly(true);
+
+        service.global(() -> {
+            reading.executeWithoutResult(
+                    status -> assertThat(StatementsService.names(jdbc)).isEmpty());
+            writing.executeWithoutResult(status -> add(jdbc, "a"));
+            reading.executeWithoutResult(
+                    status -> assertThat(StatementsService.names(jdbc)).containsExactly("a"));
+        });
+
+        assertThat(service.committed("main")).containsExactly("a");
     }
 
     @Test

@@ -212,7 +212,8 @@ public final class BranchEnlistment {
             throws SQLException {
         return recordingRefusal(scope, () -> {
             Location.Found location = admit(scope, database);
-            boolean cannotWrite = target.isDeclaredReadOnly() || location.mayOnlyRead();
+            boolean cannotWrite =
+                    target.isDeclaredReadOnly() || location.mayOnlyRead() || target.readsInReadOnlySession();
             SlotAllocator.Slot slot = cannotWrite ? SlotAllocator.noSlot() : claimSlot(scope, location);
             try {
                 return EarlyPrepareBranch.begin(

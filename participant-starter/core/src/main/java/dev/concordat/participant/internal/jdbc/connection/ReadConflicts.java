@@ -22,6 +22,11 @@ final class ReadConflicts {
 
     /** {@code requested} is the level that the application has set, or zero. A session that can only read has no conflicts. */
     boolean areDetected(SessionGuard guard, int requested) throws SQLException {
+        SessionDefaults defaults = defaults(guard, requested);
+        return !defaults.readOnly() && (requested == 0 ? defaults.isolation() : requested) >= defaults.conflictLevel();
+    }
+
+    SessionDefaults defaults(SessionGuard guard, int requested) throws SQLException {
         Connection physical = dialects.of(guard.connection()).physical(guard.connection());
         SessionDefaults defaults = cache.get(physical);
         if (defaults == null || (requested == 0 && defaults.isolation() == 0)) {
@@ -34,6 +39,6 @@ final class ReadConflicts {
                 cache.put(physical, defaults);
             }
         }
-        return !defaults.readOnly() && (requested == 0 ? defaults.isolation() : requested) >= defaults.conflictLevel();
+        return defaults;
     }
 }

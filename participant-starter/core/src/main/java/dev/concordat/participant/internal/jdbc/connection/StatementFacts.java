@@ -57,7 +57,7 @@ final class StatementFacts implements StatementPlan.Facts {
                 transaction.state().unenlisted().declared()
                         || LocalTransactions.innermost().isPresent()
                         || TransactionSynchronizationManager.isActualTransactionActive();
-            case DECLARED_READ_ONLY -> target.isDeclaredReadOnly();
+            case DECLARED_READ_ONLY -> target.isDeclaredReadOnly() || target.readsInReadOnlySession();
             case INDEPENDENT_WORK -> detector.isIndependent();
             case LIBRARY_CALLER -> enlistment.independentPackages().isCaller();
             case AFTER_ROLLBACK -> detector.followsRollback(scope(), target.current());

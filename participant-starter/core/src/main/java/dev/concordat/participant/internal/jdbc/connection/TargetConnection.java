@@ -205,6 +205,15 @@ final class TargetConnection implements ApplicationConnection {
         return enlistment.readConflicts().areDetected(guard, requestedIsolation);
     }
 
+    /** Whether a read-only Spring transaction has a session that is read-only by default. A lazy proxy then omits {@code setReadOnly}. */
+    boolean readsInReadOnlySession() throws SQLException {
+        return TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && enlistment
+                        .readConflicts()
+                        .defaults(guard, requestedIsolation)
+                        .readOnly();
+    }
+
     /** Whether the connection is read-only without the application's request. */
     boolean isFromReadOnlyPool() throws SQLException {
         return route.hasReadOnlyPool() || (!readOnlyRequested && isDeclaredReadOnly());
