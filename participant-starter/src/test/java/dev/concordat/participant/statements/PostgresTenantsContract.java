@@ -8,13 +8,18 @@ import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.protocol.BranchId;
 import java.sql.Connection;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** Adds the cases that only PostgreSQL has. */
@@ -28,10 +33,70 @@ abstract class PostgresTenantsContract extends TenantsContract {
         this.service = service;
     }
 
-    @Test
-    void localSettingDoesNotReachTheNextCall() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"true, ''", "false, app.tenant"})
+    void localSettingDoesNotReachTheNextCall(boolean resets, String declared) throws Exception {
+        usePool(declared.isEmpty() ? Set.of() : Set.of(declared), resets);
         caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED))));
         caller.call(() -> assertThat(tenantOf(jdbc)).isEmpty());
+    }
+
+    @Test
+    void settingAndRoleReachLaterCallsUnlessTheyAreReset() throws Exception {
+        usePool(Set.of(), false);
+        caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED) + "; set local role pg_database_owner")));
+
+        caller.call(() -> {
+            assertThat(tenantOf(jdbc)).isEqualTo(RED);
+            assertThat(jdbc.queryForObject("select current_user", String.class)).isEqualTo("pg_database_owner");
+        });
+    }
+
+    @Test
+    void settingWithoutALocalTransactionReachesLaterCallsUnlessTheyAreReset() throws Exception {
+        usePool(Set.of(), false);
+        caller.call(() -> {
+            jdbc.queryForList("select set_config('app.tenant', ?, false)", RED);
+            write("a");
+        });
+        caller.call(() -> write("b"));
+        caller.commit();
+
+        assertThat(service.committed("main")).containsExactly("a" + RED, "b" + RED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"select 1", "set local app.tenant = 'other'"})
+    void localSettingSurvivesACallBack(String ofCallBack) throws Exception {
+        usePool(Set.of(), true);
+        caller.call(() -> {
+            as(RED, () -> jdbc.execute(setLocal(RED)));
+            caller.call(new BranchId("1.1.1"), () -> as(BLUE, () -> jdbc.execute(ofCallBack)));
+
+            assertThat(tenantOf(jdbc)).isEqualTo(RED);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deferredTriggerSeesTheLastSettingThatWasKept(boolean resets) throws Exception {
+        service.plain("main").execute("""
+                drop table if exists audited; create table audited (n int);
+                create or replace function audit() returns trigger language plpgsql as
+                  $$begin insert into item (name) values (current_setting('app.tenant')); return null; end$$;
+                create constraint trigger late after insert on audited initially deferred for each row execute function audit()
+                """);
+        usePool(Set.of(), resets);
+        caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED) + "; insert into audited values (1)")));
+        caller.call(() -> add(jdbc, "a"));
+        assertThatThrownBy(() -> caller.call(() -> as(BLUE, () -> {
+                    jdbc.execute(setLocal(BLUE));
+                    add(jdbc, "a");
+                })))
+                .isInstanceOf(DuplicateKeyException.class);
+        caller.commit();
+
+        assertThat(service.committed("main")).containsExactly("a", RED);
     }
 
     @Test
@@ -84,6 +149,6 @@ abstract class PostgresTenantsContract extends TenantsContract {
     }
 
     private static void check(Mode mode, Set<String> declared, DataSource source) {
-        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode)).check("source", source);
+        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode, true)).check("source", source);
     }
 }

@@ -148,6 +148,23 @@ abstract class TenantsContract {
                 .isEmpty();
     }
 
+    /** Together they hold more connections than one pool allows. */
+    @Test
+    void tenantsWithPoolsOfTheirOwnDoNotWaitForEachOther() throws Exception {
+        service.route = RED;
+        int count = service.mainPool.getMaximumPoolSize() / 2;
+        CyclicBarrier allHoldTwo = new CyclicBarrier(count);
+
+        assertThat(service.concurrently(count, () -> {
+                    String name = UUID.randomUUID().toString();
+                    add(service.jdbc, name);
+                    add(service.jdbc("routing"), name);
+                    // A wait for room would last 30 s.
+                    allHoldTwo.await(20, TimeUnit.SECONDS);
+                }))
+                .isEmpty();
+    }
+
     @Test
     void workWithoutATenantHasNone() throws Exception {
         use(Way.SET, "main");
@@ -288,22 +305,32 @@ abstract class TenantsContract {
 
     /** The pool {@code declared} lies behind the wrapper, so that the starter does not see the wrapper's SQL. */
     DataSource use(Way way, String pool) {
-        DataSource source = pool.equals("declared")
-                ? new EnlistingDataSource(wrap(way, service.mainPool), declaring())
-                : wrap(way, service.dataSource(pool));
+        return use(
+                pool.equals("declared")
+                        ? new EnlistingDataSource(
+                                wrap(way, service.mainPool), declaring(Set.of("app.tenant", "@tenant"), true))
+                        : wrap(way, service.dataSource(pool)));
+    }
+
+    /** Uses the main pool without a wrapper. */
+    void usePool(Set<String> declared, boolean resetsBetweenCalls) {
+        use(new EnlistingDataSource(service.mainPool, declaring(declared, resetsBetweenCalls)));
+    }
+
+    private DataSource use(DataSource source) {
         jdbc = new JdbcTemplate(source);
         local = new TransactionTemplate(new JdbcTransactionManager(source));
         return source;
     }
 
-    private BranchEnlistment declaring() {
+    private BranchEnlistment declaring(Set<String> names, boolean resetsBetweenCalls) {
         return new BranchEnlistment(
                         () -> service.bean(BranchSettings.class),
                         () -> service.bean(Databases.class),
                         () -> service.bean(DeferredCallbacks.class),
                         () -> service.bean(OutsideWrites.class),
                         IndependentPackagesProperties.read(new StandardEnvironment()))
-                .declareSettings(Set.of("app.tenant", "@tenant"));
+                .declareSettings(names, resetsBetweenCalls);
     }
 
     DataSource wrap(Way way, DataSource pool) {

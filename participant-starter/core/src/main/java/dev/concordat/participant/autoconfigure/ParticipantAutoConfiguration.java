@@ -64,6 +64,7 @@ class ParticipantAutoConfiguration {
             ObjectProvider<DeferredCallbacks> callbacks,
             ObjectProvider<OutsideWrites> outsideWrites,
             EnlistmentStatus enlistmentStatus) {
+        SessionSettingsProperties session = SessionSettingsProperties.read(environment);
         return new EnlistingPostProcessor(
                 beans,
                 Exclusions.of(environment),
@@ -74,8 +75,7 @@ class ParticipantAutoConfiguration {
                                 callbacks::getObject,
                                 outsideWrites::getObject,
                                 IndependentPackagesProperties.read(environment))
-                        .declareSettings(
-                                SessionSettingsProperties.read(environment).sessionSettings()),
+                        .declareSettings(session.sessionSettings(), session.resetSettingsBetweenCalls()),
                 enlistmentStatus);
     }
 

@@ -55,6 +55,7 @@ public final class BranchEnlistment {
     private final LockWarnings lockWarnings = new LockWarnings();
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
+    private boolean resetsBetweenCalls;
     private volatile boolean schemaPrecedesScope;
 
     /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
@@ -77,13 +78,19 @@ public final class BranchEnlistment {
                 new BranchEnlistment(settings, databases, callbacks, outsideWrites, independentPackages);
         copy.beginsHeld = false;
         copy.declaredSettings = declaredSettings;
+        copy.resetsBetweenCalls = resetsBetweenCalls;
         return copy;
     }
 
-    /** Declares the variables that identify a tenant, and returns this. Must precede the first connection. */
-    public BranchEnlistment declareSettings(Set<String> names) {
+    /** Declares the variables that identify a tenant and whether the others end with their call, and returns this. Must precede the first connection. */
+    public BranchEnlistment declareSettings(Set<String> names, boolean resetsBetweenCalls) {
+        this.resetsBetweenCalls = resetsBetweenCalls;
         declaredSettings = Set.copyOf(names);
         return this;
+    }
+
+    boolean resetsBetweenCalls() {
+        return resetsBetweenCalls;
     }
 
     Set<String> declaredSettings() {
@@ -267,6 +274,7 @@ public final class BranchEnlistment {
             int branches = held.branchCount(scope.transaction());
             if (branches == 0
                     || held.holds(scope.transaction(), target)
+                    || !sharesPool(location, target)
                     || held.admission().tryHoldFurther(scope, branches)
                     || !target.isReplaceable()) {
                 return beginInPlace(scope, location, target);
@@ -278,6 +286,11 @@ public final class BranchEnlistment {
             };
             return beginAfter(wait, scope, location, target);
         }
+    }
+
+    /** Whether tenants compete for one pool. With a pool each, the limit on transactions protects every pool. */
+    private static boolean sharesPool(Location.Found location, TargetConnection target) {
+        return target.route().hasChosenTenant() || !location.database().hasSeveralPools();
     }
 
     private HeldWork beginAfter(

@@ -67,6 +67,13 @@ final class ConnectionRoute {
         change(session.withCatalog(catalog));
     }
 
+    /** Whether the tenant was chosen on this connection, rather than by the choice of its pool. */
+    boolean hasChosenTenant() {
+        return hasOwnProfile
+                || session.hasSchema()
+                || (profile != null && !profile.settings().isEmpty());
+    }
+
     /** Records that SQL has changed these variables. */
     void recordVariables(Set<String> names) {
         if (names.contains(SessionVariables.SCHEMA)) {

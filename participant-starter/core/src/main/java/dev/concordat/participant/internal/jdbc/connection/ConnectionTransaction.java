@@ -86,6 +86,9 @@ final class ConnectionTransaction {
         target.variables().capture();
         HeldWork work = enlistment.beginHeld(scope, location, target);
         work.requireVariables(target.variableValues(), target.variables()::putAll);
+        if (!enlistment.resetsBetweenCalls()) {
+            work.shareVariablesWithOtherCalls(target.variables().inherited());
+        }
         guard.switchTo(work.borrowed(), new Attachment.Held());
         state = new ConnectionState.Held(work, state.unenlisted());
         return work;

@@ -32,7 +32,7 @@ final class ConnectionVariables {
     private Set<String> changing = Set.of();
     private boolean unread;
     private boolean hasOtherWork;
-    private boolean inherited;
+    private Map<String, String> inherited = Map.of();
 
     /** The held connection on which the last statement ran. */
     private @Nullable BorrowedConnection lastHeld;
@@ -117,6 +117,11 @@ final class ConnectionVariables {
         return Map.copyOf(values);
     }
 
+    /** Returns the values that earlier connections of the call have left to this one. */
+    Map<String, String> inherited() {
+        return inherited;
+    }
+
     /** Records values that were set in another session. */
     void putAll(Map<String, String> changed) {
         names.addAll(changed.keySet());
@@ -134,7 +139,7 @@ final class ConnectionVariables {
 
     /** Begins with the values that {@link #close} has returned for an earlier connection. */
     void inherit(Map<String, String> earlier) throws SQLException {
-        inherited = true;
+        inherited = earlier;
         putAll(earlier);
         BorrowedConnection.inAutoCommit(guard.connection(), () -> {
             applyTo(guard.borrowed(), guard.connection());
@@ -147,7 +152,7 @@ final class ConnectionVariables {
      * {@code JdbcTemplate} outside a local transaction. The session must then be restored.
      */
     Map<String, String> close() throws SQLException {
-        if (inherited
+        if (!inherited.isEmpty()
                 || (unread
                         && !hasOtherWork
                         && BranchScope.current()

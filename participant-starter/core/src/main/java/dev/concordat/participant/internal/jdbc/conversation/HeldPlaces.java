@@ -49,7 +49,9 @@ final class HeldPlaces {
 
     /** Whether a transaction that holds this many connections elsewhere may have a place. */
     boolean hasRoomFor(TransactionOrigin method, int connections) {
-        if (!further.isEmpty() && heldConnections() >= limits.second()) {
+        // One transaction with many tenants must not shut out all others, nor may several take the last reserve.
+        int limit = size() == 1 || connections > 1 ? limits.total() : limits.second();
+        if (!further.isEmpty() && heldConnections() >= limit) {
             return false;
         }
         if (size() < limits.maxHeld(connections)) {

@@ -329,6 +329,7 @@ final class HeldTransaction {
         }
         heldConnection.lock();
         try {
+            variables.beforeVote();
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
             if (result.vote() == Vote.PREPARED && transaction.driver().state() == DriverView.State.IDLE) {
                 borrowed().markIdle();
@@ -337,6 +338,9 @@ final class HeldTransaction {
             return result.vote() == Vote.REFUSED
                     ? VoteOutcome.refused("it could not be prepared: " + SqlStates.describe(result.failure()))
                     : withReceipts(result.vote());
+        } catch (SQLException e) {
+            heldConnection.rollBack();
+            return VoteOutcome.refused("its settings could not be restored: " + SqlStates.describe(e));
         } finally {
             heldConnection.unlock();
         }

@@ -6,12 +6,17 @@ import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Gives each unit of work the variables of its own connection, although all share the session of a held transaction. It sends
@@ -27,6 +32,11 @@ final class HeldVariables {
 
     /** The values for work that has none of its own. */
     private final Map<String, String> defaults = new HashMap<>();
+
+    /** What calls have set and may need again after other work has replaced it, oldest first. */
+    private final List<Saved> saved = new ArrayList<>();
+
+    private record Saved(Claim setBy, String name, String value) {}
 
     private sealed interface State {}
 
@@ -46,6 +56,8 @@ final class HeldVariables {
         private final Set<String> ofConnection = new HashSet<>();
         private final Set<String> changedOnConnection = new HashSet<>();
         private Consumer<Map<String, String>> connection = changed -> {};
+        private final Map<String, String> unsaved = new HashMap<>();
+        private boolean shared;
         private volatile boolean ended;
 
         Claim(BranchScope scope) {
@@ -56,6 +68,11 @@ final class HeldVariables {
             values.putAll(required);
             ofConnection.addAll(required.keySet());
             connection = onChange;
+        }
+
+        void share(Map<String, String> earlier) {
+            shared = true;
+            unsaved.putAll(earlier);
         }
 
         void end() {
@@ -87,11 +104,13 @@ final class HeldVariables {
             return;
         }
         addUnknownNames(work);
+        work.unsaved.forEach((name, value) -> save(work, name, value));
+        work.unsaved.clear();
         Set<String> changed = new HashSet<>(change.allAmong(states.keySet()));
         changed.removeIf(name -> !states.containsKey(name) && !variables().isCustom(name) && !isInProfile(name));
         Map<String, String> differences = differences(work, changed);
-        saveForOtherWork(work, differences.keySet());
-        saveForOtherWork(work, changed);
+        saveForOtherWork(work, differences.keySet(), false);
+        saveForOtherWork(work, changed, true);
         if (!differences.isEmpty()) {
             requireUnused(differences.keySet());
             variables().writeInHeld(held.connection(), differences);
@@ -121,15 +140,17 @@ final class HeldVariables {
         }
     }
 
-    /** What a statement has set lasts for the rest of its call, unless a connection has its own value. */
+    /** What a statement has set applies to the work that it {@link #reaches}, unless that has its own value. */
     private Map<String, String> differences(Claim work, Set<String> changedNext) {
         Map<String, String> differences = new HashMap<>();
         states.forEach((name, state) -> {
             String own = work.values.get(name);
-            String wanted = own == null ? defaults.get(name) : own;
+            String wanted = own == null
+                    ? lastSaved(name, setBy -> reaches(setBy, name, work)).orElse(defaults.get(name))
+                    : own;
             boolean stays = state instanceof SetBy set
                     && (set.work().equals(work)
-                            || (own == null && (set.work().scope.equals(work.scope) || changedNext.contains(name))));
+                            || (own == null && (reaches(set.work(), name, work) || changedNext.contains(name))));
             if (!stays && wanted != null && !state.equals(new Known(wanted))) {
                 differences.put(name, wanted);
             }
@@ -137,13 +158,50 @@ final class HeldVariables {
         return differences;
     }
 
-    /** Enclosing work continues with its own values after this work has replaced them. */
-    private void saveForOtherWork(Claim work, Set<String> names) throws SQLException {
+    /** A declared variable identifies a tenant, so it never reaches another call. */
+    private boolean reaches(Claim setBy, String name, Claim work) {
+        return setBy.scope.equals(work.scope)
+                || (setBy.shared
+                        && isSwitchable(name)
+                        && !held.session().profile().settings().containsKey(name));
+    }
+
+    /** Enclosing work and calls continue with their own values after this work has replaced them. */
+    private void saveForOtherWork(Claim work, Set<String> names, boolean byStatement) throws SQLException {
         for (String name : names) {
-            if (states.get(name) instanceof SetBy set && !set.work().equals(work) && !set.work().ended) {
-                set.work().values.putAll(variables().read(held.connection(), Set.of(name)));
+            if (states.get(name) instanceof SetBy set && !set.work().equals(work)) {
+                Claim other = set.work();
+                boolean obsolete = byStatement
+                        && (reaches(work, name, other) || other.scope.branches().isSealed());
+                if (!other.ended || (isSwitchable(name) && !obsolete)) {
+                    Map<String, String> value = variables().read(held.connection(), Set.of(name));
+                    other.values.putAll(value);
+                    save(other, name, Objects.requireNonNull(value.get(name)));
+                }
             }
         }
+    }
+
+    /** A value that replaces the one of a connection ends with that connection's work. */
+    private void save(Claim setBy, String name, String value) {
+        if (isSwitchable(name) && (!setBy.ofConnection.contains(name) || setBy.unsaved.containsKey(name))) {
+            saved.removeIf(old -> old.name().equals(name)
+                    && (old.setBy().scope.equals(setBy.scope)
+                            || old.setBy().scope.branches().isSealed()));
+            saved.add(new Saved(setBy, name, value));
+        }
+    }
+
+    private Optional<String> lastSaved(String name, Predicate<Claim> setBy) {
+        return saved.stream()
+                .filter(entry -> entry.name().equals(name) && setBy.test(entry.setBy()))
+                .map(Saved::value)
+                .reduce((earlier, later) -> later);
+    }
+
+    /** Whether the variable can be hidden from one call and given back to another. */
+    private boolean isSwitchable(String name) {
+        return variables().areTransactional() && (variables().isCustom(name) || name.equals(SessionVariables.ROLE));
     }
 
     /** If the application has declared what identifies a tenant, all work in this session has the same one. */
@@ -197,12 +255,29 @@ final class HeldVariables {
         }
     }
 
+    /** Gives deferred triggers the last value that a call has set, although a later call has run without it. */
+    void beforeVote() throws SQLException {
+        Map<String, String> hidden = new HashMap<>();
+        defaults.forEach((name, value) -> {
+            State state = states.get(name);
+            if (state instanceof RolledBack || new Known(value).equals(state)) {
+                lastSaved(name, setBy -> true).ifPresent(last -> hidden.put(name, last));
+            }
+        });
+        if (!hidden.isEmpty() && transaction.openBranch().failure().isEmpty()) {
+            variables().writeInHeld(held.connection(), hidden);
+        }
+    }
+
     /** Returns the action that records a rollback to the present point. */
     Runnable mark() {
         Map<String, State> marked = Map.copyOf(states);
+        List<Saved> savedBefore = List.copyOf(saved);
         return () -> {
             if (!states.isEmpty() && variables().areTransactional()) {
                 states.replaceAll((name, state) -> marked.getOrDefault(name, new RolledBack()));
+                saved.clear();
+                saved.addAll(savedBefore);
             }
         };
     }

@@ -38,6 +38,7 @@ public final class ParticipatingDatabase {
     private final AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
     private final Runnable reconnect;
     private final AtomicBoolean unreachable = new AtomicBoolean();
+    private volatile boolean severalPools;
     private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime(), false);
     private volatile boolean wasPrimary;
     private volatile boolean draining;
@@ -120,6 +121,15 @@ public final class ParticipatingDatabase {
     /** Returns the name of the DataSource bean. */
     public String source() {
         return source;
+    }
+
+    /** Records that the branches of a further pool are held and finished here. */
+    public void markSeveralPools() {
+        severalPools = true;
+    }
+
+    public boolean hasSeveralPools() {
+        return severalPools;
     }
 
     /** Returns the metadata of the last phase-two connection; empty until one has succeeded. */

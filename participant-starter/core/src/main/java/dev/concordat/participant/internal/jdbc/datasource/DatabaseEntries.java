@@ -100,6 +100,7 @@ final class DatabaseEntries {
                 remove(entry);
                 duplicates.removeIf(duplicate -> duplicate.connections().isApplicationPoolClosed());
                 duplicates.add(entry);
+                other.database().markSeveralPools();
                 return false;
             }
         }

@@ -19,15 +19,19 @@ import org.springframework.core.env.Environment;
  *     Connections share a branch only if these have equal values. Required where the starter cannot see the SQL that sets them.
  * @param undeclaredSessionSettings How the start treats a DataSource that seems to need session-settings: allow, warn, or
  *     reject, which stops the start. With concordat.defaults 2027-2, it is reject.
+ * @param resetSettingsBetweenCalls Whether a custom setting or role that one call sets in a conversation on PostgreSQL is hidden
+ *     from the other calls. Otherwise it lasts until the vote. With concordat.defaults 2027-2, it is true.
  */
 @ConfigurationProperties("concordat.participant")
 public record SessionSettingsProperties(
         @DefaultValue Set<String> sessionSettings,
-        @DefaultValue("warn") Mode undeclaredSessionSettings) {
+        @DefaultValue("warn") Mode undeclaredSessionSettings,
+        @DefaultValue("false") boolean resetSettingsBetweenCalls) {
 
     public static final String NAMES = "concordat.participant.session-settings";
     public static final String MODE = "concordat.participant.undeclared-session-settings";
 
+    private static final String RESET = "concordat.participant.reset-settings-between-calls";
     private static final Pattern NAME = Pattern.compile("@[\\w.$]+|[a-z_][\\w$]*(?:\\.[a-z_][\\w$]*)+");
 
     /** What happens to such a DataSource. */
@@ -37,7 +41,7 @@ public record SessionSettingsProperties(
         REJECT
     }
 
-    /** Reads the properties, of which {@link Defaults} can select the mode. The names are in lower case. */
+    /** Reads the properties, of which {@link Defaults} can select all but the names. The names are in lower case. */
     public static SessionSettingsProperties read(Environment environment) {
         Set<String> names =
                 Binder.get(environment).bind(NAMES, Bindable.setOf(String.class)).orElseGet(Set::of).stream()
@@ -45,7 +49,9 @@ public record SessionSettingsProperties(
                         .map(SessionSettingsProperties::normalize)
                         .collect(Collectors.toUnmodifiableSet());
         return new SessionSettingsProperties(
-                names, Defaults.get(environment, MODE, Mode.class).orElse(Mode.WARN));
+                names,
+                Defaults.get(environment, MODE, Mode.class).orElse(Mode.WARN),
+                Defaults.isSet(environment, RESET));
     }
 
     private static String normalize(String given) {

@@ -65,6 +65,18 @@ class HeldAdmissionTest {
         assertThat(fill(3)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 7, 0", "4, 1, 2"})
+    void furtherConnectionsLeaveTheLastPlace(int holders, int furtherOfEach, int connectionsOfNext) {
+        for (int i = 0; i < holders; i++) {
+            BranchScope scope = scope(0);
+            assertThat(admission.tryEnter(scope)).isPresent();
+            assertThat(admission.tryHoldFurther(scope, furtherOfEach)).isTrue();
+        }
+
+        assertThat(fill(connectionsOfNext)).hasSize(1);
+    }
+
     @Test
     void slowMethodLeavesTwoPlacesToTheOthers() {
         List<Place> slow = fill(0);
