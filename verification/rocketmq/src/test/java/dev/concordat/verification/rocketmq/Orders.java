@@ -99,7 +99,9 @@ class Orders {
         }
 
         @Override
-        @GlobalTransactional(name = "ship-order", idempotencyKey = "#message.getProperty('concordat_message_id')")
+        @GlobalTransactional(
+                name = "ship-order",
+                idempotencyKey = "#message.getProperty('concordat_message_id') ?: #message.msgId")
         @Transactional
         public void onMessage(MessageExt message) {
             jdbc.sql("insert into shipments values (?)")

@@ -206,8 +206,9 @@ class RocketMqIT {
                         broker.receive("shipments", all -> Broker.bodies(all).contains("second"))))
                 .startsWith("first", "first")
                 .endsWith("second");
+        template.syncSendOrderly("shipments", "direct", "key");
         Broker.eventually().untilAsserted(() -> assertThat(column("body from shipments"))
-                .containsExactlyInAnyOrder("first", "second"));
+                .containsExactlyInAnyOrder("first", "second", "direct"));
         assertThat(output).doesNotContain("consume message failed");
     }
 
