@@ -17,7 +17,7 @@ export interface Branch {
 /** The content of `Concordat-Transaction`. The call's id is also that of its branch. */
 export interface Context extends Branch {
   /** Present for a plain REST caller, which does not sign. */
-  ticket?: string;
+  ticket: string | undefined;
   parameters: Parameters;
 }
 

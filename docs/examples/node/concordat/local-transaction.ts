@@ -86,7 +86,9 @@ export class LocalTransaction {
   }
 
   async prepare(settings: Settings, branch: Branch, timeout: number): Promise<void> {
-    // In a failed transaction, PREPARE would roll back without an error. This insert throws first.
+    // Recovery reads the fence table of the default search path. Deferred triggers need the handler's, so they run first.
+    // This also throws in a failed transaction, which PREPARE would roll back without an error.
+    await this.client.query("set constraints all immediate; set local search_path to default");
     if (!(await insertFenceRow(this.client, settings, branch, "work"))) {
       throw new Problem(409, "branch-refused", "This call is late or repeated: its branch has already ended.");
     }

@@ -14,8 +14,8 @@ export type { Reply, Settings };
 
 interface CallResult {
   reply: Reply;
-  /** Absent if it is unknown whether the coordinators have counted the call. */
-  decision?: "kept" | "undone" | "failed";
+  /** Undefined if it is unknown whether the coordinators have counted the call. */
+  decision: "kept" | "undone" | "failed" | undefined;
 }
 
 /** Runs HTTP handlers in their callers' global transactions. Start one per process. */

@@ -10,7 +10,7 @@ export interface Settings {
   /** The callers' `concordat.propagation.secrets`. A signature may match any of them. */
   secrets: string[];
   /** A token with the role `participant`, if the coordinators require one. */
-  token?: string;
+  token?: string | undefined;
 }
 
 export function checkSettings({ name, cluster, coordinators, secrets }: Settings): void {
