@@ -41,6 +41,7 @@ class InterceptingStatementTest {
     void watch() throws SQLException {
         when(connection.interceptor()).thenReturn(interceptor);
         when(connection.delegate()).thenReturn(owner);
+        when(interceptor.rules()).thenReturn(mock());
         when(interceptor.beforeStatement(any())).thenReturn(BEFORE);
         statement = InterceptingStatement.wrap(PreparedStatement.class, connection, real, SQL, null);
     }
