@@ -22,9 +22,11 @@ class XaOnePhaseIT extends OnePhaseContract {
     @ParameterizedTest
     @EnumSource(names = {"JDBC", "EARLY_JDBC"})
     void addsOnlyTheRoundTripsOfXa(Style style) {
-        // A conversation also inserts and deletes the row that names its holder.
-        int onMySql = style == Style.JDBC ? 7 : 5;
+        // A conversation also reads its session's profile. On MySQL, it inserts and deletes the row that names its
+        // holder.
+        int onMariaDb = style == Style.JDBC ? 2 : 1;
+        int onMySql = style == Style.JDBC ? 8 : 5;
         assertThat(extraRoundTrips(style))
-                .isLessThanOrEqualTo(MySqlServer.shared().isMariaDb() ? 1 : onMySql);
+                .isLessThanOrEqualTo(MySqlServer.shared().isMariaDb() ? onMariaDb : onMySql);
     }
 }
