@@ -213,7 +213,6 @@ final class StatementsService implements AutoCloseable {
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + excluded,
                         "--concordat.defaults=2027-2",
-                        "--concordat.participant.reset-settings-between-calls=true",
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.start-wait=0s",

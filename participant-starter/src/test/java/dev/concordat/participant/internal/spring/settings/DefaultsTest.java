@@ -111,14 +111,15 @@ class DefaultsTest {
     }
 
     @Test
-    void secondSetAddsFourSettingsTo2027() {
+    void secondSetAddsFiveSettingsTo2027() {
         assertThat(Defaults.SETS.get("2027-2"))
                 .containsAllEntriesOf(Defaults.SETS.get("2027"))
                 .containsEntry("concordat.propagation.abort-on-undone-call", "true")
                 .containsEntry("concordat.participant.undeclared-session-settings", "reject")
                 .containsEntry("concordat.participant.mysql-deadlock-detection", "true")
                 .containsEntry("concordat.outbox.rocketmq", "true")
-                .hasSize(9);
+                .containsEntry("concordat.participant.reset-settings-between-calls", "true")
+                .hasSize(10);
     }
 
     @ParameterizedTest

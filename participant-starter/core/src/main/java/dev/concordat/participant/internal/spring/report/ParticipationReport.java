@@ -37,7 +37,7 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
         LOG.info(
                 "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
                         + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
-                        + " mysqlDeadlockDetection={}, rocketmqOutbox={}",
+                        + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={}",
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
@@ -52,7 +52,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 Defaults.get(environment, "concordat.participant.undeclared-session-settings", String.class)
                         .orElse("warn"),
                 Defaults.isSet(environment, "concordat.participant.mysql-deadlock-detection"),
-                Defaults.isSet(environment, "concordat.outbox.rocketmq"));
+                Defaults.isSet(environment, "concordat.outbox.rocketmq"),
+                Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"));
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 

@@ -33,6 +33,7 @@ public record Defaults(@Nullable String defaults) {
     private static final Map<String, String> ADDED_IN_2027_2 = Map.of(
             "concordat.propagation.abort-on-undone-call", "true",
             "concordat.participant.undeclared-session-settings", "reject",
+            "concordat.participant.reset-settings-between-calls", "true",
             "concordat.participant.mysql-deadlock-detection", "true",
             "concordat.outbox.rocketmq", "true");
 

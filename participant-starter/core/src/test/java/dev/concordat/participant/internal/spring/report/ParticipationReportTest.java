@@ -75,7 +75,8 @@ class ParticipationReportTest {
                                 + " undeclaredSessionSettings=warn, mysqlDeadlockDetection=false, rocketmqOutbox=false",
                         "defaults=2027-2, singleTransaction=true, strict=false, missingTransactional=reject,"
                                 + " paddedXaNames=true, acceptTickets=true, abortOnUndoneCall=true,"
-                                + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, rocketmqOutbox=true")
+                                + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, rocketmqOutbox=true,"
+                                + " resetSettingsBetweenCalls=true")
                 .doesNotContain("a-secret");
     }
 
