@@ -157,6 +157,18 @@ class NodeCalleeIT {
     }
 
     @Test
+    void fenceRowIgnoresTheSearchPathOfTheHandler() {
+        SharedServers.execute(
+                STOCK_DATA, "create schema tenant; create table tenant.concordat_fence (like concordat_fence)");
+
+        caller.call(script("WRITE;set local search_path = tenant", 200));
+        commit(1);
+
+        assertSettled(0, 1);
+        assertThat(fence(caller.transaction())).containsExactly("work");
+    }
+
+    @Test
     void otherInstanceRefusesASecondCallAndRollsBackTheFirst() throws Exception {
         try (NodeService other = stockInstance()) {
             other.environment().put("COORDINATOR_URLS", ClosedPort.URL + "," + SERVERS.coordinator());
