@@ -31,13 +31,14 @@ public final class DirectSends {
         if (ScopePolicy.isStrictScope()) {
             throw Outbox.refusal("concordat.strict=true rejects " + client + " on '" + bean + "' at " + caller
                     + ", because its messages would bypass the outbox. Send through a KafkaTemplate, RabbitTemplate or"
-                    + " JmsTemplate bean, or opt out with GlobalTransactionContext.outside(...)");
+                    + " JmsTemplate bean, or give up atomicity by sending in another bean's method with"
+                    + " @GlobalTransactional(propagation = NOT_SUPPORTED)");
         }
         if (callers.tryAcquire(caller)) {
             LOG.warn(
                     "Messages that this call sends bypass the outbox, and are published even if the global transaction aborts."
-                            + " Send through a KafkaTemplate, RabbitTemplate or JmsTemplate bean, or opt out with"
-                            + " GlobalTransactionContext.outside(...)."
+                            + " Send through a KafkaTemplate, RabbitTemplate or JmsTemplate bean, or give up atomicity by"
+                            + " sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)."
                             + " concordat.strict=true rejects this, client={}, bean={}, caller={}",
                     client,
                     bean,

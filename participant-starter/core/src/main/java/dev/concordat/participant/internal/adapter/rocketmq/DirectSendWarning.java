@@ -38,16 +38,18 @@ final class DirectSendWarning implements MethodInterceptor {
             throw Guards.refuse(
                     scope.transaction(),
                     "concordat.strict=true rejects a send by the RocketMQ producer '" + bean
-                            + "', because it would bypass the outbox. Send through a RocketMQTemplate bean, or opt out with"
-                            + " GlobalTransactionContext.outside(...)");
+                            + "', because it would bypass the outbox. Send through a RocketMQTemplate bean, or give up"
+                            + " atomicity by sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
         }
         String caller = SITES.find();
         if (callers.tryAcquire(caller)) {
             LOG.warn(
                     "RocketMQ messages that this call sends bypass the outbox, and are published even if the global transaction"
                             + " aborts. Send through a RocketMQTemplate bean, with dev.concordat:concordat-outbox and"
-                            + " concordat.outbox.rocketmq=true, or opt out with GlobalTransactionContext.outside(...)."
-                            + " With both of these, concordat.strict=true rejects a direct send, bean={}, caller={}",
+                            + " concordat.outbox.rocketmq=true, or give up atomicity by sending in another bean's method with"
+                            + " @GlobalTransactional(propagation = NOT_SUPPORTED)."
+                            + " With that dependency and property, concordat.strict=true rejects a direct send,"
+                            + " bean={}, caller={}",
                     bean,
                     caller);
         }
