@@ -9,7 +9,9 @@ import dev.concordat.participant.internal.spring.properties.SessionSettingsPrope
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,41 @@ abstract class PostgresTenantsContract extends TenantsContract {
         caller.commit();
 
         assertThat(service.committed("main")).containsExactly("a" + RED, "b" + RED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, app.other, true", "false, app.tenant, false", "true, app.other, false"})
+    void callThatOnlySetsAValueLeavesItToLaterCalls(boolean resets, String declared, boolean reaches) throws Exception {
+        usePool(Set.of(declared), resets);
+        for (String value : new String[] {RED, BLUE}) {
+            caller.call(() -> setConfig(value));
+            assertThatThrownBy(() -> caller.call(() -> {
+                        setConfig("undone");
+                        throw new IllegalStateException("failed");
+                    }))
+                    .hasMessage("failed");
+            caller.call(() -> assertThat(tenantOf(jdbc)).isEqualTo(reaches ? value : ""));
+        }
+        caller.call(() -> add(jdbc, "a"));
+        caller.commit();
+
+        assertThat(service.queryEachSession("select concat(current_setting('app.tenant', true))"))
+                .containsOnly("");
+    }
+
+    @Test
+    void valueThatCannotReachLaterCallsPreventsTheCommit() throws Exception {
+        usePool(Set.of(), false);
+        var late = service.new Caller(true, PrepareMode.ON_REQUEST, Duration.ZERO);
+
+        assertThat(late.call(() -> setConfig(RED)).rollbackCause())
+                .get()
+                .asString()
+                .contains("set_config", "timed out");
+    }
+
+    private void setConfig(String value) {
+        jdbc.queryForList("select set_config('app.tenant', ?, false)", value);
     }
 
     @ParameterizedTest

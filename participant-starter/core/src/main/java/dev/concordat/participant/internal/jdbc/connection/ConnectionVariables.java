@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,6 +33,7 @@ final class ConnectionVariables {
     private Set<String> changing = Set.of();
     private boolean unread;
     private boolean hasOtherWork;
+    private boolean lastSetByFunction;
     private Map<String, String> inherited = Map.of();
 
     /** The held connection on which the last statement ran. */
@@ -57,6 +59,7 @@ final class ConnectionVariables {
         VariableChange change = held ? VariableChange.NONE : changeOf(sql);
         lastHeld = held ? guard.borrowed() : lastHeld;
         hasOtherWork |= !change.standalone();
+        lastSetByFunction = sql != null && change.standalone() && guard.rules().maySetVariableByFunction(sql);
         changing = change.lastingAmong(names);
         if (names.containsAll(changing)) {
             return;
@@ -165,5 +168,38 @@ final class ConnectionVariables {
             guard.borrowed().forgetVariables();
         }
         return Map.of();
+    }
+
+    /**
+     * Repeats a {@code set_config} that was this connection's only work in the held transaction, where later calls see it. Before
+     * {@link #close}, it cannot be told from a wrapper's choice of a tenant.
+     */
+    void passToLaterCalls(EnlistingConnection connection) throws SQLException {
+        BranchScope scope = BranchScope.current().orElse(null);
+        if (hasOtherWork
+                || !lastSetByFunction
+                || enlistment.resetsBetweenCalls()
+                || scope == null
+                || scope.isReadOnly()) {
+            return;
+        }
+        SessionVariables variables = guard.driver().variables();
+        Map<String, String> shared = new HashMap<>(values);
+        shared.keySet()
+                .removeIf(name -> !variables.isCustom(name)
+                        || enlistment.declaredSettings().contains(name));
+        if (shared.isEmpty() || !connection.getAutoCommit()) {
+            return;
+        }
+        inherited = values();
+        try {
+            variables.writeInHeld(connection, shared);
+        } catch (SQLException | RuntimeException e) {
+            // Spring ignores an exception from close().
+            scope.branches()
+                    .setRollbackOnly(
+                            AbortCode.BRANCH_REFUSED, "set_config could not join the transaction: " + e.getMessage());
+            throw e;
+        }
     }
 }

@@ -148,6 +148,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         if (!left.isEmpty()) {
             target.restoreOnClose();
             laterConnections.accept(left);
+            target.variables().passToLaterCalls(this);
         }
     }
 
