@@ -86,9 +86,12 @@ export class LocalTransaction {
   }
 
   async prepare(settings: Settings, branch: Branch, timeout: number): Promise<void> {
-    // Recovery reads the fence table of the default search path. Deferred triggers need the handler's, so they run first.
+    // Recovery reads the fence table of the default search path, and can end only what its own role has prepared.
+    // Deferred triggers need the handler's settings, so they run first.
     // This also throws in a failed transaction, which PREPARE would roll back without an error.
-    await this.client.query("set constraints all immediate; set local search_path to default");
+    await this.client.query(
+      "set constraints all immediate; set local search_path to default; set local role to default",
+    );
     if (!(await insertFenceRow(this.client, settings, branch, "work"))) {
       throw new Problem(409, "branch-refused", "This call is late or repeated: its branch has already ended.");
     }

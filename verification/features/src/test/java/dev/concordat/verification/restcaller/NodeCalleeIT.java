@@ -169,6 +169,17 @@ class NodeCalleeIT {
     }
 
     @Test
+    void commitsAfterTheHandlerChangesItsRole() {
+        SERVERS.createRole("node_tenant");
+        SharedServers.execute(STOCK_DATA, "grant all on all tables in schema public to node_tenant");
+
+        caller.call(script("set local role node_tenant;WRITE", 200));
+        commit(1);
+
+        assertSettled(0, 1);
+    }
+
+    @Test
     void otherInstanceRefusesASecondCallAndRollsBackTheFirst() throws Exception {
         try (NodeService other = stockInstance()) {
             other.environment().put("COORDINATOR_URLS", ClosedPort.URL + "," + SERVERS.coordinator());
