@@ -18,6 +18,7 @@ import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +96,14 @@ class MySqlDeadlockIT {
         }
     }
 
+    private void callPostgresFrom(int service) {
+        ledgers.bean(service, RestClient.class)
+                .post()
+                .uri(ledgers.url(POSTGRES) + "/add/" + account)
+                .retrieve()
+                .toBodilessEntity();
+    }
+
     private static void assertBalance(int id, int balance, int... services) {
         await().untilAsserted(() -> assertThat(IntStream.of(services).map(service -> ledgers.balance(service, id)))
                 .containsOnly(balance));
@@ -146,11 +155,7 @@ class MySqlDeadlockIT {
     @ValueSource(ints = {LEFT, RIGHT})
     void initiatorThatSwallowsTheFailureOfItsQueryStillAbortsAndReleasesItsRowsInPostgres(int initiator) {
         JdbcTemplate jdbc = ledgers.bean(initiator, JdbcTemplate.class);
-        Runnable call = () -> ledgers.bean(initiator, RestClient.class)
-                .post()
-                .uri(ledgers.url(POSTGRES) + "/add/" + account)
-                .retrieve()
-                .toBodilessEntity();
+        Runnable call = () -> callPostgresFrom(initiator);
 
         String failure = deadlock(
                 initiator, () -> ledgers.bean(initiator, Ledger.class).add(account), call, call, () -> assertThat(
@@ -159,6 +164,30 @@ class MySqlDeadlockIT {
                         .isInstanceOf(PessimisticLockingFailureException.class));
 
         assertThat(failure).containsPattern("on account in (left|right)");
+        assertBalance(account, 1, POSTGRES, initiator);
+    }
+
+    /** Canceling the entries one by one would outlast the survivor's timeout. */
+    @ParameterizedTest
+    @ValueSource(ints = {LEFT, RIGHT})
+    void victimsBatchEndsWhileTheSurvivorStillHoldsItsRows(int initiator) {
+        Runnable call = () -> callPostgresFrom(initiator);
+        CompletableFuture<@Nullable Throwable> batch = new CompletableFuture<>();
+
+        deadlock(
+                initiator,
+                () -> ledgers.bean(initiator, Ledger.class).add(account),
+                call,
+                () -> {
+                    call.run();
+                    assertThat(batch)
+                            .succeedsWithin(Duration.ofSeconds(20))
+                            .isInstanceOf(PessimisticLockingFailureException.class);
+                },
+                () -> batch.complete(catchThrowable(() -> ledgers.bean(initiator, JdbcTemplate.class)
+                        .batchUpdate(Collections.nCopies(500, "update account set balance = 9 where id = " + account)
+                                .toArray(String[]::new)))));
+
         assertBalance(account, 1, POSTGRES, initiator);
     }
 

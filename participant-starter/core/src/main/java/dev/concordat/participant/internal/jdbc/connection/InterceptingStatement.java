@@ -132,6 +132,9 @@ final class InterceptingStatement implements InvocationHandler {
             moveToCurrentConnection();
             interceptor.requireCurrentConnection(createdOn);
             DriverView.State previousState = interceptor.beforeStatement(delegate);
+            if (method.getName().endsWith("Batch")) {
+                interceptor.markBatch();
+            }
             Object result;
             try (var check = interceptor.beginWriteCheck()) {
                 result = check != null || interceptor.hasImplicitSnapshot()

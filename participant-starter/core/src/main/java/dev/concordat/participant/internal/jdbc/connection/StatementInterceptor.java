@@ -102,6 +102,14 @@ final class StatementInterceptor {
         }
     }
 
+    /** Called after {@link #beforeStatement} if the statement executes a batch. */
+    void markBatch() {
+        LocalBranch branch = transaction.branch();
+        if (branch != null) {
+            branch.openBranch().markBatch();
+        }
+    }
+
     /** Called before a statement is sent; returns the transaction state before that statement. */
     DriverView.State beforeStatement(Statement statement) throws SQLException {
         DriverView driver = guard.driver();

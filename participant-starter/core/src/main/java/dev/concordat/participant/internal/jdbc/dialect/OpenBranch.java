@@ -60,6 +60,9 @@ public interface OpenBranch {
     /** Called before a statement is sent. {@link #afterStatement} follows, whether or not the statement succeeds. */
     void beforeStatement(Statement statement) throws SQLException;
 
+    /** Called after {@link #beforeStatement} if the statement executes a batch. */
+    default void markBatch() {}
+
     /** Called before a savepoint is used in a held transaction. */
     default void beforeSavepoint() {}
 

@@ -31,6 +31,7 @@ public final class StatementWait {
     private volatile boolean unwrapped;
     private volatile boolean reported;
     private @Nullable Statement running;
+    private @Nullable Runnable cancellation;
     private long changedAt = System.nanoTime();
     private @Nullable CancelReason cancelReason;
 
@@ -109,11 +110,17 @@ public final class StatementWait {
         cancelReason = null;
     }
 
+    /** Replaces the next attempt to cancel the running statement. If that fails, later attempts use the driver. */
+    public synchronized void cancelWith(Runnable action) {
+        cancellation = action;
+    }
+
     public void afterStatement() {
         cancelLock.lock();
         try {
             synchronized (this) {
                 running = null;
+                cancellation = null;
                 changedAt = System.nanoTime();
             }
         } finally {
@@ -144,14 +151,19 @@ public final class StatementWait {
         cancelLock.lock();
         try {
             Statement statement;
+            Runnable action;
             synchronized (this) {
                 if (changedAt != stamp) {
                     return;
                 }
                 cancelReason = reason;
                 statement = running;
+                action = cancellation;
+                cancellation = null;
             }
-            if (statement == null) {
+            if (action != null) {
+                action.run();
+            } else if (statement == null) {
                 server.cancel(backend);
             } else {
                 statement.cancel();

@@ -199,6 +199,17 @@ final class XaBranch implements OpenBranch {
         statementWait.beforeStatement(statement);
     }
 
+    /**
+     * A cancellation ends only one entry of a batch. The next would wait again, and InnoDB could then roll back the deadlock's
+     * survivor. So the victim loses its session, unless the driver would replay it.
+     */
+    @Override
+    public void markBatch() {
+        if (!driver.replaysTransactions()) {
+            statementWait.cancelWith(() -> database.jdbc().execute("kill connection " + statementWait.backend()));
+        }
+    }
+
     @Override
     public void afterStatement() {
         statementWait.afterStatement();
