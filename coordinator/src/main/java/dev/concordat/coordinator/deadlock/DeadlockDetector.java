@@ -52,6 +52,9 @@ final class DeadlockDetector {
     /** Longer than a victim's instances need to report again. */
     private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
 
+    /** The longest time for which a victim's statement that does not end delays the rollback of its other branches. */
+    private static final Duration CANCELLATION_TIMEOUT = Duration.ofSeconds(1);
+
     /** A search is followed by this many times its duration without one, however many reports arrive. */
     private static final int PAUSE_FACTOR = 4;
 
@@ -110,9 +113,9 @@ final class DeadlockDetector {
             graph.add(request, nanos.getAsLong());
             return request;
         });
-        if (!request.waits().isEmpty()) {
-            Set<String> waiters =
-                    request.waits().stream().map(WaitsRequest.Wait::transaction).collect(Collectors.toSet());
+        Set<String> waiters =
+                request.waits().stream().map(WaitsRequest.Wait::transaction).collect(Collectors.toSet());
+        if (!waiters.isEmpty()) {
             detect(victim -> waiters.contains(victim.id().value()));
         }
         return withLock(() -> new Findings(
@@ -121,8 +124,18 @@ final class DeadlockDetector {
                                 request.holds().stream().map(WaitsRequest.Hold::transaction))
                         .distinct()
                         .flatMap(transaction -> deadlockOf(transaction, request.participant()).stream())
+                        .filter(deadlock -> waiters.contains(deadlock.victim()) || !awaitsCancellation(deadlock))
                         .toList(),
                 graph.receipt()));
+    }
+
+    /**
+     * Whether the victim must keep its other branches for now. If the survivor continued while the victim still waits, they
+     * could form a cycle within that database, which might then roll back the survivor.
+     */
+    private boolean awaitsCancellation(DeadlockView deadlock) {
+        return clock.instant().isBefore(deadlock.at().plus(CANCELLATION_TIMEOUT))
+                && graph.hasReportedWait(deadlock.victim());
     }
 
     /** The log also has the victims of earlier leaders, and those whose abort was written but reported as failed. */

@@ -84,6 +84,12 @@ final class WaitGraph {
                         nanos));
     }
 
+    boolean hasReportedWait(String transaction) {
+        return reports.values().stream()
+                .flatMap(sourceReport -> sourceReport.waits().keySet().stream())
+                .anyMatch(wait -> wait.transaction().equals(transaction));
+    }
+
     /** Returns a name for this moment. A report that repeats it was observed later, however it was delayed or duplicated. */
     String receipt() {
         return receiptPrefix + sequence;

@@ -7,12 +7,14 @@ import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.protocol.DeadlockView;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,19 +141,20 @@ public final class LockWaitWatchdog {
         }
     }
 
-    /** A branch whose statement is canceled is rolled back by its own thread, or else after the next report. */
+    /**
+     * Cancels the victim's statements before its other branches release their locks. A branch whose statement is canceled
+     * is rolled back by its own thread, or else after the next report.
+     */
     private void endVictim(DeadlockView deadlock, List<SlowStatement> slow) {
-        for (StatementWait branch : branches) {
-            if (branch.key().transaction().value().equals(deadlock.victim())) {
-                slow.stream()
-                        .filter(statement -> statement.branch().equals(branch))
-                        .findAny()
-                        .ifPresentOrElse(
-                                statement -> cancelQuietly(
-                                        statement, new StatementWait.CancelReason.Deadlock(deadlock.cycle())),
-                                () -> branch.onVictim(deadlock.cycle()));
+        Set<StatementWait> remaining = branches.stream()
+                .filter(branch -> branch.key().transaction().value().equals(deadlock.victim()))
+                .collect(Collectors.toCollection(HashSet::new));
+        for (SlowStatement statement : slow) {
+            if (statement.branch().stamp() == statement.stamp() && remaining.remove(statement.branch())) {
+                cancelQuietly(statement, new StatementWait.CancelReason.Deadlock(deadlock.cycle()));
             }
         }
+        remaining.forEach(branch -> branch.onVictim(deadlock.cycle()));
     }
 
     private void cancelQuietly(SlowStatement statement, StatementWait.CancelReason reason) {

@@ -22,6 +22,7 @@ final class WaitReports {
     private final String server;
     private final BiConsumer<DeadlockView, List<LockWaitWatchdog.SlowStatement>> onVictim;
     private boolean skipsHolds;
+    private boolean hadWaits;
 
     /** {@code onVictim} also gets the statements that were slow at the time of the report. */
     WaitReports(
@@ -41,13 +42,17 @@ final class WaitReports {
         return channel.isReady();
     }
 
-    /** Reports the waits and the long-running branches. Without waits, it does so at every other call. */
+    /**
+     * Reports the waits and the long-running branches. Without waits, it does so at every other call. The end of the last
+     * wait is always reported, because the rollback of a victim's other branches follows it.
+     */
     void send(List<LockWaitWatchdog.SlowStatement> slow, LockViews.Observation observed, List<StatementWait> open) {
         List<WaitsRequest.Wait> waits = edges(slow, observed);
         skipsHolds = !skipsHolds;
-        if (waits.isEmpty() && (open.isEmpty() || skipsHolds)) {
+        if (waits.isEmpty() && !hadWaits && (open.isEmpty() || skipsHolds)) {
             return;
         }
+        hadWaits = !waits.isEmpty();
         List<Hold> holds = open.stream()
                 .map(branch -> new Hold(branch.key().transaction().value(), server, pid(branch.backend())))
                 .toList();
