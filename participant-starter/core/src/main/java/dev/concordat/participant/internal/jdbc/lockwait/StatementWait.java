@@ -126,6 +126,10 @@ public final class StatementWait {
         } finally {
             cancelLock.unlock();
         }
+        // The statement may have succeeded although its cancellation has closed the session.
+        if (cancelReason() instanceof CancelReason.Deadlock deadlock) {
+            DeadlockVictims.markCurrentScope(key.transaction(), deadlock.cycle());
+        }
     }
 
     /** Whether a statement may have been waiting for at least this long. */

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -60,6 +61,24 @@ class StatementWaitTest {
 
         verify(statement).cancel();
         verifyNoInteractions(server);
+    }
+
+    @Test
+    void victimIsMarkedEvenIfItsCanceledStatementSucceeds() throws SQLException {
+        BranchScope scope = BranchScope.readOnly(Duration.ofMinutes(1), System::nanoTime);
+        StatementWait victim = new StatementWait(scope.key(new BranchId("1")), 7, Duration.ZERO);
+        victim.beforeStatement(statement);
+        victim.cancel(new StatementWait.CancelReason.Deadlock("A waits for B"), victim.stamp(), server);
+
+        BranchScope.Binding binding = scope.bind();
+        try (binding) {
+            victim.afterStatement();
+        }
+
+        assertThat(scope.branches().globalAbortCause()).hasValueSatisfying(cause -> {
+            assertThat(cause.reason()).isEqualTo("deadlock");
+            assertThat(cause.detail()).isEqualTo("A waits for B");
+        });
     }
 
     @Test
