@@ -152,7 +152,7 @@ class RocketMqIT {
     @Test
     void batchWithoutALocalTransactionStaysInOrder() {
         List<String> bodies = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
-        global.execute(_ -> rocketMQTemplate.syncSend(
+        global.execute(transaction -> rocketMQTemplate.syncSend(
                 "orders", bodies.stream().map(RocketMqIT::message).toList()));
 
         assertThat(Broker.bodies(receive(20))).isEqualTo(bodies);
@@ -258,7 +258,7 @@ class RocketMqIT {
                 "sendAndReceive needs the broker");
         assertRejected(
                 () -> rocketMQTemplate.sendMessageInTransaction("orders", message("half"), ""), "Use a plain send");
-        assertRejected(() -> producer.send(raw, (queues, _, _) -> queues.get(0), "key"), "Send with a hash key");
+        assertRejected(() -> producer.send(raw, (queues, sent, key) -> queues.get(0), "key"), "Send with a hash key");
         assertRejected(
                 () -> producer.send(raw, new MessageQueue("orders", BrokerMain.NAME, 0)), "Send with a hash key");
         assertRejected(
@@ -277,14 +277,14 @@ class RocketMqIT {
     }
 
     private void assertRejected(Callable<Object> send, String reason) {
-        assertThatThrownBy(() -> global.execute(_ -> send.call()))
+        assertThatThrownBy(() -> global.execute(transaction -> send.call()))
                 .isInstanceOfAny(MessagingException.class, BranchRefusedException.class)
                 .hasMessageContaining(reason);
     }
 
     private void commit(Runnable work) {
-        global.execute(_ -> {
-            local.executeWithoutResult(_ -> work.run());
+        global.execute(transaction -> {
+            local.executeWithoutResult(status -> work.run());
             return "";
         });
     }

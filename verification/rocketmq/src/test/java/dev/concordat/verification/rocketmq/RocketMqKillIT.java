@@ -61,7 +61,7 @@ class RocketMqKillIT {
                         && count("pg_prepared_xacts where database = current_database()") == 0
                         && count("concordat_outbox") == 0);
         List<String> committed = jdbc.sql("select body from orders order by id")
-                .query((row, _) -> row.getString(1))
+                .query((row, number) -> row.getString(1))
                 .list();
         List<MessageExt> received =
                 broker.receive("orders", all -> Set.copyOf(Broker.bodies(all)).size() >= committed.size());

@@ -47,7 +47,7 @@ class RocketMqSettingsIT {
             assertThat(output).doesNotContain("bypass the outbox");
 
             List<MessageExt> beforeCommit = context.getBean(GlobalTransactionTemplate.class)
-                    .execute(_ -> {
+                    .execute(transaction -> {
                         List.of("first", "second").forEach(body -> template.syncSend("orders", body));
                         return Broker.SHARED.receive("orders", all -> all.size() >= 3);
                     });
@@ -66,10 +66,11 @@ class RocketMqSettingsIT {
     void storedMessageIsPublishedAfterARestart(String setting) {
         try (ConfigurableApplicationContext context = start(ClosedPort.ADDRESS, "--concordat.outbox.rocketmq=true")) {
             context.getBean(GlobalTransactionTemplate.class)
-                    .execute(_ -> context.getBean(RocketMQTemplate.class).syncSend("orders", "stored"));
+                    .execute(transaction ->
+                            context.getBean(RocketMQTemplate.class).syncSend("orders", "stored"));
         }
 
-        try (var _ = start(Broker.SHARED.address(), setting)) {
+        try (var restarted = start(Broker.SHARED.address(), setting)) {
             assertThat(Broker.bodies(Broker.SHARED.receive("orders", all -> !all.isEmpty())))
                     .containsExactly("stored");
         }
