@@ -198,7 +198,7 @@ final class ConnectionVariables {
             // Spring ignores an exception from close().
             scope.branches()
                     .setRollbackOnly(
-                            AbortCode.BRANCH_REFUSED, "set_config could not join the transaction: " + e.getMessage());
+                            AbortCode.BRANCH_REFUSED, "a setting could not join the transaction: " + e.getMessage());
             throw e;
         }
     }
