@@ -45,6 +45,11 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
         settings.put("spring.datasource.password", database.password());
         settings.put("management.endpoint.health.probes.enabled", "true");
         settings.put("logging.level.org.apache.catalina.core.ContainerBase", "off");
+        // The observation filter sets status 500 for an exception, so a filter that swallows it would change nothing.
+        settings.put(
+                "spring.autoconfigure.exclude",
+                "org.springframework.boot.actuate.autoconfigure.observation.web.servlet.WebMvcObservationAutoConfiguration,"
+                        + "org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration");
         settings.put("concordat.defaults", defaults);
         settings.put(
                 "concordat.coordinator.urls",
