@@ -124,7 +124,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <lit-html.version>3.3.2</lit-html.version>
-    <okhttp.version>4.12.0</okhttp.version>
+    <okhttp.version>4.12.1</okhttp.version>
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>

@@ -144,7 +144,7 @@
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
-      <version>3.5.19</version>
+      <version>3.5.20</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -40,7 +40,7 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-servlet-jakarta</artifactId>
-      <version>1.76.0</version>
+      <version>1.76.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -57,7 +57,7 @@
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>
-      <version>4.12.0</version>
+      <version>4.12.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -51,7 +51,7 @@
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>
-      <version>4.12.0</version>
+      <version>4.12.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

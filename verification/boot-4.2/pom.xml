@@ -13,7 +13,7 @@
   <description>Checks the starter against Spring Boot 4.2, and resolves the class path of the bookshop on it</description>
   <properties>
     <spring-boot.version>4.2.1</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
   <dependencies>
     <!-- The dependencies of the bookshop. -->

@@ -97,7 +97,7 @@
     <dependency>
       <groupId>com.baomidou</groupId>
       <artifactId>mybatis-plus-spring</artifactId>
-      <version>3.5.15</version>
+      <version>3.5.18</version>
       <scope>test</scope>
     </dependency>
     <dependency>
