@@ -47,7 +47,12 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <artifactId>spring-boot-starter-data-jpa</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jfree</groupId>
+      <artifactId>jfreechart</artifactId>
+      <version>1.5.6</version>
     </dependency>
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
@@ -116,6 +121,8 @@
       <groupId>io.seata</groupId>
       <artifactId>seata-all</artifactId>
       <version>2.0.0</version>
+      <!-- Hibernate needs a newer ANTLR, and Seata parses with Druid by default. -->
+      <exclusions><exclusion><groupId>org.antlr</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +20,23 @@ public record Build(Path tree) {
     private static final List<String> STARTER_MODULES = List.of("protocol", "db-migrations", "participant-starter");
 
     /** Returns the other version that {@code -Dbenchmark.baseline} names. */
-    public static Optional<Build> baseline() {
-        return Optional.ofNullable(System.getProperty("benchmark.baseline")).map(tree -> new Build(Path.of(tree)));
+    public static Build baseline() {
+        String tree = System.getProperty("benchmark.baseline");
+        if (tree == null) {
+            throw new IllegalArgumentException("The variant baseline needs -Dbenchmark.baseline=<a built checkout>");
+        }
+        return new Build(Path.of(tree));
+    }
+
+    /** Returns the value of {@code concordat.defaults} that this version's README recommends. */
+    public String recommendedDefaults() throws IOException {
+        return Pattern.compile("concordat\\.defaults: (\\S+)")
+                .matcher(Files.readString(tree.resolve("README.md")))
+                .results()
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException(tree + " has no concordat.defaults. Use 0.8.0 or newer"))
+                .group(1);
     }
 
     Path coordinator() {

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param rounds the number of rounds, in each of which every subject runs one slice
  * @param slice the duration of a slice
- * @param warmUp the warm-up per subject
+ * @param warmUp the time limit of a warm-up
  */
 public record Settings(int rounds, Duration slice, Duration warmUp) {
 
@@ -19,16 +19,16 @@ public record Settings(int rounds, Duration slice, Duration warmUp) {
     /** The directory for results and logs. */
     public static final Path TARGET = Path.of("target", "benchmark");
 
-    /** The options of all measured JVMs. On a few cores, C2 would compete with the load for many minutes. */
-    public static final List<String> JVM = List.of(System.getProperty(
-                    "benchmark.jvm", "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmx1g")
-            .split(" "));
+    /** The options of all measured JVMs. */
+    public static final List<String> JVM =
+            List.of(System.getProperty("benchmark.jvm", "-XX:+UseSerialGC -Xms1g -Xmx1g -XX:+UseTransparentHugePages")
+                    .split(" "));
 
     /** Returns the settings, with defaults for properties that are not set. */
     public static Settings ofSystem() {
         return new Settings(
-                Integer.getInteger("benchmark.rounds", 3),
-                Duration.ofSeconds(Integer.getInteger("benchmark.seconds", 5)),
-                Duration.ofSeconds(Integer.getInteger("benchmark.warm", 15)));
+                Integer.getInteger("benchmark.rounds", 5),
+                Duration.ofSeconds(Integer.getInteger("benchmark.seconds", 4)),
+                Duration.ofSeconds(Integer.getInteger("benchmark.warm", 600)));
     }
 }

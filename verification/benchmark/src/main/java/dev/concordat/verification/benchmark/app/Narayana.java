@@ -5,6 +5,7 @@ import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.arjPropertyManager;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import dev.concordat.verification.support.Database;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.agroal.api.security.NamePrincipal;
@@ -46,17 +47,16 @@ final class Narayana implements Product {
     }
 
     @Override
-    public DataSource createDataSource(String url, String user, String password, boolean defaultPool)
-            throws SQLException {
+    public DataSource createDataSource(Database database, int poolSize) throws SQLException {
         TransactionSynchronizationRegistry registry =
                 jtaPropertyManager.getJTAEnvironmentBean().getTransactionSynchronizationRegistry();
         return AgroalDataSource.from(
-                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(pool -> pool.maxSize(POOL_SIZE)
+                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(pool -> pool.maxSize(poolSize)
                         .transactionIntegration(new NarayanaTransactionIntegration(manager, registry))
                         .connectionFactoryConfiguration(factory -> factory.connectionProviderClass(PGXADataSource.class)
-                                .jdbcUrl(url)
-                                .principal(new NamePrincipal(user))
-                                .credential(new SimplePassword(password)))));
+                                .jdbcUrl(database.url())
+                                .principal(new NamePrincipal(database.user()))
+                                .credential(new SimplePassword(database.password())))));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.concordat.verification.benchmark.app;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.verification.support.Database;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -11,21 +12,14 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Makes the application's transactions atomic. */
 interface Product {
 
-    /** More than the callers, because Seata's phase two borrows from the application's pool. */
-    int POOL_SIZE = 40;
-
     void runAtomically(Runnable work) throws Exception;
 
-    default DataSource createDataSource(String url, String user, String password, boolean defaultPool)
-            throws SQLException {
+    default DataSource createDataSource(Database database, int poolSize) throws SQLException {
         HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl(url);
-        pool.setUsername(user);
-        pool.setPassword(password);
-        if (!defaultPool) {
-            pool.setMaximumPoolSize(POOL_SIZE);
-            pool.setMinimumIdle(2);
-        }
+        pool.setJdbcUrl(database.url());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
+        pool.setMaximumPoolSize(poolSize);
         return pool;
     }
 

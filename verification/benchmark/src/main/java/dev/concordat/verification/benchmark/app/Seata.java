@@ -1,5 +1,6 @@
 package dev.concordat.verification.benchmark.app;
 
+import dev.concordat.verification.support.Database;
 import io.seata.core.context.RootContext;
 import io.seata.core.exception.TransactionException;
 import io.seata.core.model.GlobalStatus;
@@ -20,6 +21,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
 /** Seata, through its API, because the starter of this version predates Spring Boot 4. */
 final class Seata implements Product, HandlerInterceptor {
 
+    /** Concordat's default. */
+    private static final int TIMEOUT_MILLIS = 30_000;
+
     private static final String GROUP = "default_tx_group";
 
     /** Seata's usual header has an underscore in its name, for which nginx drops it. */
@@ -37,7 +41,7 @@ final class Seata implements Product, HandlerInterceptor {
     @Override
     public void runAtomically(Runnable work) throws TransactionException {
         GlobalTransaction global = GlobalTransactionContext.createNew();
-        global.begin();
+        global.begin(TIMEOUT_MILLIS);
         try {
             work.run();
         } catch (RuntimeException e) {
@@ -51,9 +55,8 @@ final class Seata implements Product, HandlerInterceptor {
     }
 
     @Override
-    public DataSource createDataSource(String url, String user, String password, boolean defaultPool)
-            throws SQLException {
-        return proxy.apply(Product.super.createDataSource(url, user, password, defaultPool));
+    public DataSource createDataSource(Database database, int poolSize) throws SQLException {
+        return proxy.apply(Product.super.createDataSource(database, poolSize));
     }
 
     @Override
@@ -63,10 +66,8 @@ final class Seata implements Product, HandlerInterceptor {
 
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-        if (request.getRequestURI().startsWith("/accounts/")) {
-            // Without it, the write would commit on its own, and the rate would look better than it is.
-            RootContext.bind(Objects.requireNonNull(request.getHeader(XID_HEADER), XID_HEADER));
-        }
+        // Without it, the write would commit on its own, and the rate would look better than it is.
+        RootContext.bind(Objects.requireNonNull(request.getHeader(XID_HEADER), XID_HEADER));
         return true;
     }
 

@@ -2,55 +2,72 @@ package dev.concordat.verification.benchmark.comparison;
 
 import dev.concordat.verification.benchmark.app.Load;
 import dev.concordat.verification.benchmark.app.Load.Flow;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * One table of the comparison.
+ * One load in one environment.
  *
  * @param name its name in {@code benchmark.cases}
+ * @param title its name in the table and the chart
  */
-record Case(String name, Environment environment, Kind kind, Load load) {
+record Case(String name, String title, Environment environment, Kind kind, Load load) {
 
-    private static final Environment USUAL = new Environment(Engine.POSTGRESQL, 1, 1, false, 250);
+    static final int README_POOL = 20;
+    private static final int DEFAULT_POOL = 10;
+    private static final int MANY = Load.MAX_CALLERS;
 
-    private static final Environment MYSQL = new Environment(Engine.MYSQL, 1, 1, false, 250);
-    private static final Load MANY = new Load(Flow.REMOTE, 32, Databases.ROWS, 1);
-    private static final Load ONE = new Load(Flow.REMOTE, 1, Databases.ROWS, 1);
-    private static final Load HOT = new Load(Flow.REMOTE, 16, 4, 1);
-    private static final Load TEN_CALLS = new Load(Flow.REMOTE, 1, Databases.ROWS, 5);
+    private static final Environment POSTGRESQL = new Environment(Engine.POSTGRESQL, Topology.USUAL, README_POOL);
+    private static final Environment MYSQL = new Environment(Engine.MYSQL, Topology.USUAL, README_POOL);
+    private static final Environment MARIADB = new Environment(Engine.MARIADB, Topology.USUAL, DEFAULT_POOL);
+    private static final Environment DEFAULT_POOLS = new Environment(Engine.POSTGRESQL, Topology.USUAL, DEFAULT_POOL);
 
-    static final List<Case> ALL = List.of(
-            new Case("many", USUAL, Kind.RATE, MANY),
-            new Case("one", USUAL, Kind.RATE, ONE),
-            new Case("one-1ms", USUAL, Kind.DELAYED_RATE, ONE),
-            new Case("hot", USUAL, Kind.RATE, HOT),
-            new Case("hot-1ms", USUAL, Kind.DELAYED_RATE, HOT),
-            new Case("order", USUAL, Kind.RATE, new Load(Flow.ORDER, 32, Databases.ROWS, 1)),
-            new Case("order-joined", USUAL, Kind.RATE, new Load(Flow.ORDER_JOINED, 32, Databases.ROWS, 1)),
-            new Case("local-many", USUAL, Kind.RATE, new Load(Flow.LOCAL, 32, Databases.ROWS, 1)),
-            new Case("local-one", USUAL, Kind.RATE, new Load(Flow.LOCAL, 1, Databases.ROWS, 1)),
-            new Case("rest", USUAL, Kind.REST_CALLER, MANY),
-            new Case("rest-one", USUAL, Kind.REST_CALLER, ONE),
-            new Case("mysql", MYSQL, Kind.RATE, MANY),
-            new Case("mysql-one", MYSQL, Kind.RATE, ONE),
-            new Case("mysql-hot", MYSQL, Kind.RATE, HOT),
-            new Case("two-instances", twoInstances(Engine.POSTGRESQL), Kind.RATE, MANY),
-            new Case("two-instances-mysql", twoInstances(Engine.MYSQL), Kind.RATE, MANY),
-            new Case("mariadb", new Environment(Engine.MARIADB, 1, 1, false, 250), Kind.RATE, MANY),
-            new Case("default-pools", new Environment(Engine.POSTGRESQL, 1, 1, true, 250), Kind.RATE, MANY),
-            new Case("three-nodes", new Environment(Engine.POSTGRESQL, 3, 1, false, 250), Kind.RATE, MANY),
-            new Case("calls", scaling(Engine.POSTGRESQL), Kind.MORE_CALLS, TEN_CALLS),
-            new Case("sessions", scaling(Engine.POSTGRESQL), Kind.MORE_SESSIONS, TEN_CALLS),
-            new Case("calls-mariadb", scaling(Engine.MARIADB), Kind.MORE_CALLS, TEN_CALLS),
-            new Case("sessions-mariadb", scaling(Engine.MARIADB), Kind.MORE_SESSIONS, TEN_CALLS));
+    private static final Load ORDERS = new Load.Orders(MANY, MANY);
+    private static final Load HOT_ORDERS = new Load.Orders(MANY, 1);
+    private static final Load SINGLE_ORDERS = new Load.Orders(1, MANY);
+    private static final Load TRANSFER = new Load.Transfer(MANY, Flow.REMOTE);
+    private static final Load TEN_CALLS = new Load.Transfer(1, Flow.REMOTE, 5, Duration.ZERO);
+
+    /** The cases of the performance page, which run by default. */
+    static final List<Case> PUBLISHED = List.of(
+            rate("orders", "New-Order, 32 warehouses", POSTGRESQL, ORDERS),
+            rate("orders-hot", "New-Order, one warehouse", POSTGRESQL, HOT_ORDERS),
+            new Case("orders-1ms", "New-Order, one caller, 1 ms", POSTGRESQL, Kind.DELAYED_RATE, SINGLE_ORDERS),
+            rate("transfer", "transfer", POSTGRESQL, TRANSFER),
+            rate("waiting", "waiting method", POSTGRESQL, waiting(Flow.REMOTE)),
+            rate("waiting-early", "waiting method, early prepare", POSTGRESQL, waiting(Flow.EARLY_PREPARE)),
+            rate("waiting-default-pools", "waiting method, pools of 10", DEFAULT_POOLS, waiting(Flow.REMOTE)),
+            rate("mysql-orders", "New-Order, 32 warehouses", MYSQL, ORDERS),
+            rate("mysql-orders-hot", "New-Order, one warehouse", MYSQL, HOT_ORDERS),
+            new Case("mysql-orders-1ms", "New-Order, one caller, 1 ms", MYSQL, Kind.DELAYED_RATE, SINGLE_ORDERS));
+
+    private static final List<Case> FURTHER = List.of(
+            rate("transfer-one", "transfer, one caller", POSTGRESQL, new Load.Transfer(1, Flow.REMOTE)),
+            rate("transfer-early", "transfer, early prepare", POSTGRESQL, new Load.Transfer(MANY, Flow.EARLY_PREPARE)),
+            rate("rest", "transfer, plain REST callers", POSTGRESQL, new Load.Transfer(MANY, Flow.REST)),
+            rate("two-instances", "transfer, two instances", deployedAs(Topology.TWO_INSTANCES), TRANSFER),
+            rate("three-nodes", "transfer, three nodes", deployedAs(Topology.THREE_NODES), TRANSFER),
+            rate(
+                    "local",
+                    "transfer in one process",
+                    deployedAs(Topology.ONE_PROCESS),
+                    new Load.Transfer(MANY, Flow.LOCAL)),
+            rate("mysql-transfer", "transfer", MYSQL, TRANSFER),
+            rate("mariadb-transfer", "transfer, pools of 10", MARIADB, TRANSFER),
+            new Case("calls", "more calls", DEFAULT_POOLS, Kind.MORE_CALLS, TEN_CALLS),
+            new Case("sessions", "more sessions", DEFAULT_POOLS, Kind.MORE_SESSIONS, TEN_CALLS),
+            new Case("mariadb-calls", "more calls", MARIADB, Kind.MORE_CALLS, TEN_CALLS),
+            new Case("mariadb-sessions", "more sessions", MARIADB, Kind.MORE_SESSIONS, TEN_CALLS));
+
+    static final List<Case> ALL =
+            Stream.concat(PUBLISHED.stream(), FURTHER.stream()).toList();
 
     /** What is measured. */
     enum Kind {
         RATE,
         /** The rate with 1 ms added to every round trip. */
         DELAYED_RATE,
-        /** The rate of plain REST callers, compared with that of callers which have the starter. */
-        REST_CALLER,
         /** The cost of a call as its transaction gets longer. */
         MORE_CALLS,
         /** The cost of a call as the database gets more sessions. */
@@ -58,32 +75,49 @@ record Case(String name, Environment environment, Kind kind, Load load) {
     }
 
     enum Engine {
-        POSTGRESQL,
-        MYSQL,
-        MARIADB
+        POSTGRESQL("PostgreSQL"),
+        MYSQL("MySQL"),
+        MARIADB("MariaDB");
+
+        final String title;
+
+        Engine(String title) {
+            this.title = title;
+        }
     }
 
-    /**
-     * What is deployed. Cases with the same environment share their processes.
-     *
-     * @param nodes the number of coordinators or Seata servers
-     * @param instances the number of instances of each service; several are behind nginx
-     * @param defaultPools whether the connection pools keep HikariCP's defaults
-     * @param maxSessions the database server's connection limit
-     */
-    record Environment(Engine engine, int nodes, int instances, boolean defaultPools, int maxSessions) {}
-
-    private static Environment twoInstances(Engine engine) {
-        return new Environment(engine, 1, 2, false, 400);
+    enum Topology {
+        /** Three services, and one coordinator or Seata server. */
+        USUAL,
+        /** Each called service has two instances behind nginx. */
+        TWO_INSTANCES,
+        /** Three coordinators or Seata servers. */
+        THREE_NODES,
+        /** One service has two databases. */
+        ONE_PROCESS
     }
 
-    /** Default pools have a fixed size, so the usual number of sessions does not depend on the warm-up. */
-    private static Environment scaling(Engine engine) {
-        return new Environment(engine, 1, 1, true, 800);
+    /** What is deployed. Cases with the same environment share their processes. */
+    record Environment(Engine engine, Topology topology, int poolSize) {}
+
+    private static Case rate(String name, String title, Environment environment, Load load) {
+        return new Case(name, title, environment, Kind.RATE, load);
     }
 
-    /** Whether a transaction has several local transactions in one database, which early prepare and XA keep apart. */
+    private static Environment deployedAs(Topology topology) {
+        return new Environment(Engine.POSTGRESQL, topology, README_POOL);
+    }
+
+    private static Load waiting(Flow flow) {
+        return new Load.Transfer(MANY, flow, 1, Duration.ofMillis(100));
+    }
+
+    String fullTitle() {
+        return environment.engine().title + ": " + title;
+    }
+
+    /** Whether a transaction has several local transactions in one database, which Seata's XA mode runs as separate branches. */
     boolean revisitsDatabase() {
-        return load.flow() == Flow.ORDER || load.transfers() > 1;
+        return !(load instanceof Load.Transfer transfer) || transfer.count() > 1;
     }
 }

@@ -1,6 +1,5 @@
 package dev.concordat.verification.benchmark.comparison;
 
-import dev.concordat.verification.benchmark.comparison.Case.Environment;
 import dev.concordat.verification.support.CpuUsage;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
@@ -14,24 +13,18 @@ import java.util.Objects;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A database server with durable commits and its default cache size. */
+/** A database server with durable commits, and a cache that holds all tables. */
 sealed interface DatabaseServer extends AutoCloseable {
 
-    static DatabaseServer start(Environment environment) {
-        return switch (environment.engine()) {
-            case POSTGRESQL -> Postgres.start(environment.maxSessions());
+    static DatabaseServer start(Case.Engine engine, int maxSessions) {
+        String sessions = "--max-connections=" + maxSessions;
+        String cache = "--innodb-buffer-pool-size=512M";
+        return switch (engine) {
+            case POSTGRESQL -> Postgres.start(maxSessions);
             case MYSQL ->
-                new MySql(LocalMySql.start(
-                        mySqlHome(),
-                        Ports.free(),
-                        "--max-connections=" + environment.maxSessions(),
-                        "--innodb-buffer-pool-size=128M",
-                        "--innodb-redo-log-capacity=100M"));
-            case MARIADB ->
-                new MySql(LocalMySql.start(
-                        "--max-connections=" + environment.maxSessions(),
-                        "--innodb-buffer-pool-size=128M",
-                        "--innodb-log-file-size=96M"));
+                new MySql(
+                        LocalMySql.start(mySqlHome(), Ports.free(), sessions, cache, "--innodb-redo-log-capacity=1G"));
+            case MARIADB -> new MySql(LocalMySql.start(sessions, cache, "--innodb-log-file-size=1G"));
         };
     }
 
@@ -52,7 +45,7 @@ sealed interface DatabaseServer extends AutoCloseable {
     private static Path mySqlHome() {
         String home = System.getenv("MYSQL_SERVER_HOME");
         if (home == null) {
-            throw new IllegalStateException("The case mysql needs a server: export MYSQL_SERVER_HOME=$(.ci/mysql 8.4)");
+            throw new IllegalStateException("The MySQL cases need a server: export MYSQL_SERVER_HOME=$(.ci/mysql 8.4)");
         }
         return Path.of(home);
     }
@@ -71,8 +64,8 @@ sealed interface DatabaseServer extends AutoCloseable {
             LocalPostgres server = InstalledPostgres.preferredIn(LocalPostgres::start);
             JdbcTemplate admin = jdbc(server.admin());
             admin.execute("alter system set max_connections = " + maxSessions);
-            admin.execute("alter system set max_prepared_transactions = 250");
-            admin.execute("alter system reset shared_buffers");
+            admin.execute("alter system set max_prepared_transactions = 200");
+            admin.execute("alter system set shared_buffers = '512MB'");
             server.stop();
             server.restart();
             return new Postgres(server);

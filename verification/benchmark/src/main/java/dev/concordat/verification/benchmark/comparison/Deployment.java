@@ -1,10 +1,12 @@
 package dev.concordat.verification.benchmark.comparison;
 
-import dev.concordat.verification.benchmark.Build;
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.verification.benchmark.Coordinators;
 import dev.concordat.verification.benchmark.Settings;
-import dev.concordat.verification.benchmark.app.Bank;
 import dev.concordat.verification.benchmark.app.Load;
+import dev.concordat.verification.benchmark.app.Result;
+import dev.concordat.verification.benchmark.app.Service;
 import dev.concordat.verification.benchmark.comparison.Case.Environment;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
@@ -18,15 +20,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
-/** The caller, the two services, the servers and the databases of one variant, each in its own process. */
+/** The three services, the servers and the databases of one variant, each in its own process. */
 final class Deployment implements AutoCloseable {
 
     /** Further properties of Concordat's applications, such as {@code concordat.participant.max-held=36}. */
@@ -36,10 +39,9 @@ final class Deployment implements AutoCloseable {
             .toList();
 
     private final Variant variant;
-    private final Build build;
-    private final String name;
+    private final Environment environment;
     private final Databases databases;
-    private final Path directory = Files.createTempDirectory("concordat-banks-");
+    private final Path directory = Files.createTempDirectory("concordat-services-");
     private final ProcessReaper reaper = ProcessReaper.start(directory);
     private final RestClient client = RestClient.builder()
             .requestFactory(new SimpleClientHttpRequestFactory())
@@ -50,47 +52,54 @@ final class Deployment implements AutoCloseable {
     private final List<Nginx> proxies = new ArrayList<>();
     private final JavaProcess caller;
     private Ledger ledger = Ledger.EMPTY;
+    private int failed;
 
     /** The result of a load, with the CPU time per commit in milliseconds, by kind of process. */
-    record Slice(Load.Result result, Map<String, Double> cpu) {}
+    record Slice(Result result, Map<String, Double> cpu) {}
 
     /** The coordinators or Seata servers, with the JVM options of their clients. */
     private record Servers(List<ProcessHandle> processes, List<String> clientOptions, Runnable stop) {}
 
-    Deployment(Variant variant, Build build, Environment environment, Namespace network) throws IOException {
-        Bank.Mode mode = variant.mode();
+    /** Starts what the cases need, which must have the same environment. */
+    Deployment(Variant variant, List<Case> cases, Namespace network) throws IOException {
         this.variant = variant;
-        this.build = build;
-        this.name = variant.id() + (build.equals(Build.CURRENT) ? "" : Table.BASELINE);
-        this.databases = new Databases(environment, mode == Bank.Mode.SEATA_AT);
-        this.servers = startServers(variant, build, environment.nodes(), network);
+        this.environment = cases.getFirst().environment();
+        int maxSessions = cases.stream().anyMatch(each -> each.kind() == Case.Kind.MORE_SESSIONS) ? 800 : 250;
+        int warehouses = cases.stream().anyMatch(each -> each.load() instanceof Load.Orders) ? Load.MAX_CALLERS : 0;
+        this.databases = new Databases(
+                DatabaseServer.start(environment.engine(), maxSessions), warehouses, variant == Variant.AT);
+        this.servers = startServers(variant, environment.topology() == Case.Topology.THREE_NODES ? 3 : 1, network);
         options.addAll(servers.clientOptions());
-        options.addAll(List.of(
-                "-Dbank.mode=" + mode,
-                "-Dbank.default-pools=" + environment.defaultPools(),
-                "-Dconcordat.enabled=" + (mode == Bank.Mode.CONCORDAT)));
-        Path jar = LauncherJar.write(directory.resolve("bank.jar"), Bank.class.getName(), build.classPath());
-        List<String> urls = mode == Bank.Mode.NARAYANA
-                ? List.of()
-                : List.of(startService(jar, "first", 0, environment), startService(jar, "second", 1, environment));
+        Path jar = LauncherJar.write(
+                directory.resolve("service.jar"),
+                Service.class.getName(),
+                variant.build().classPath());
+        if (environment.topology() == Case.Topology.ONE_PROCESS) {
+            this.caller = start(jar, "customers", 1, List.of("customers", "stock"));
+        } else {
+            options.addAll(List.of(
+                    "-Dservice.customers=" + startService(jar, "customers"),
+                    "-Dservice.stock=" + startService(jar, "stock")));
+            this.caller = start(jar, "orders", 1, List.of("orders"));
+        }
         services.forEach(JavaProcess::awaitReady);
-        options.add("-Dbank.services=" + String.join(",", urls));
-        this.caller = start(jar, "caller", "caller", databases.all());
-        caller.awaitReady();
     }
 
-    private static Servers startServers(Variant variant, Build build, int count, Namespace network) throws IOException {
-        return switch (variant.mode()) {
+    private static Servers startServers(Variant variant, int count, Namespace network) throws IOException {
+        return switch (variant.mode) {
             case PLAIN, NARAYANA -> new Servers(List.of(), List.of(), () -> {});
             case SEATA_AT, SEATA_XA -> {
                 SeataServers seata = new SeataServers(count, network);
                 yield new Servers(seata.processes(), seata.clientOptions(), seata::close);
             }
             case CONCORDAT -> {
-                Coordinators nodes = new Coordinators(count, build);
+                Coordinators nodes = new Coordinators(count, variant.build());
                 List<String> clientOptions = Stream.of(
-                                List.of("concordat.coordinator.urls=" + nodes.urls()),
-                                variant.properties(),
+                                List.of(
+                                        "concordat.coordinator.urls=" + nodes.urls(),
+                                        "concordat.defaults=" + variant.build().recommendedDefaults(),
+                                        "concordat.propagation.hosts=127.0.0.1",
+                                        "concordat.propagation.secrets=" + UUID.randomUUID()),
                                 EXTRA_PROPERTIES)
                         .flatMap(List::stream)
                         .map(property -> "-D" + property)
@@ -101,86 +110,101 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts the instances of a service, and returns the URL that the caller uses. */
-    private String startService(Path jar, String role, int database, Environment environment) {
-        List<URI> urls = new ArrayList<>();
-        for (int i = 1; i <= environment.instances(); i++) {
-            services.add(
-                    start(jar, role, role + "-" + i, List.of(databases.all().get(database))));
-            urls.add(services.getLast().url());
+    private URI startService(Path jar, String service) {
+        URI first = start(jar, service, 1, List.of(service)).url();
+        if (environment.topology() != Case.Topology.TWO_INSTANCES) {
+            return first;
         }
-        if (urls.size() == 1) {
-            return urls.getFirst().toString();
-        }
-        proxies.add(Nginx.start("127.0.0.1", urls, Settings.TARGET.resolve(name + "-nginx.log")));
-        return proxies.getLast().url().toString();
+        URI second = start(jar, service, 2, List.of(service)).url();
+        proxies.add(
+                Nginx.start("127.0.0.1", List.of(first, second), Settings.TARGET.resolve(variant.id() + "-nginx.log")));
+        return proxies.getLast().url();
     }
 
-    private JavaProcess start(Path jar, String role, String instance, List<Database> used) {
+    private JavaProcess start(Path jar, String service, int instance, List<String> usedDatabases) {
         int port = Ports.free();
-        List<String> arguments = List.of(
+        List<String> arguments = new ArrayList<>(List.of(
                 "--server.port=" + port,
                 "--logging.level.root=warn",
-                "--spring.application.name=" + role,
-                "--bank.name=" + role,
-                "--bank.directory=" + directory,
-                "--bank.databases=" + used.stream().map(Database::url).collect(Collectors.joining(",")),
-                "--bank.users=" + used.stream().map(Database::user).collect(Collectors.joining(",")),
-                "--bank.password=" + used.getFirst().password());
+                "--spring.application.name=" + service,
+                "--spring.profiles.active=" + service,
+                "--spring.jpa.open-in-view=false",
+                "--concordat.enabled=" + (variant.mode == Service.Mode.CONCORDAT),
+                "--service.mode=" + variant.mode,
+                "--service.name=" + service,
+                "--service.directory=" + directory,
+                "--service.pool-size=" + environment.poolSize()));
+        for (int i = 0; i < usedDatabases.size(); i++) {
+            Database database = databases.of(usedDatabases.get(i));
+            String prefix = "--service.databases[" + i + "].";
+            arguments.addAll(List.of(
+                    prefix + "name=" + database.name(),
+                    prefix + "url=" + database.url(),
+                    prefix + "user=" + database.user(),
+                    prefix + "password=" + database.password()));
+        }
         JavaProcess process = new JavaProcess(
                 new JavaProcess.Command(
-                        role, List.of(), jar, options, arguments, URI.create("http://127.0.0.1:" + port)),
-                Settings.TARGET.resolve(name + "-" + instance + ".log"),
+                        service, List.of(), jar, options, arguments, URI.create("http://127.0.0.1:" + port)),
+                Settings.TARGET.resolve(variant.id() + "-" + service + "-" + instance + ".log"),
                 reaper);
         process.start();
+        services.add(process);
         return process;
     }
 
-    String name() {
-        return name;
-    }
-
-    boolean supports(Case measured) {
-        return variant.supports(measured) && (measured.kind() != Case.Kind.REST_CALLER || build.equals(Build.CURRENT));
+    Variant variant() {
+        return variant;
     }
 
     Databases databases() {
         return databases;
     }
 
-    /** Returns the number of transactions that have failed since the start. */
-    long failed() {
-        return ledger.failed();
+    List<ProcessHandle> jvms() {
+        return Stream.concat(handles(services).stream(), servers.processes().stream())
+                .toList();
     }
 
-    /**
-     * Runs the load, and checks the databases against the counts of all its runs. Cleanup after the load counts toward the
-     * CPU time, but not toward the rate.
-     */
-    Slice run(Load load, Duration length) {
+    /** Returns the number of transactions that have failed since the start. */
+    int failed() {
+        return failed;
+    }
+
+    /** Runs the load with the input that the seed selects. Cleanup counts toward the CPU time, but not toward the rate. */
+    Slice run(Load load, Duration length, long seed) {
         Map<String, Duration> before = cpu();
-        Load.Result result = client.post()
-                .uri(caller.url() + "/load/" + length)
+        Result result = client.post()
+                .uri(caller.url() + "/load/" + length + "/" + seed)
                 .body(load)
                 .retrieve()
-                .requiredBody(Load.Result.class);
-        if (result.committed() == 0) {
-            throw new IllegalStateException("No transaction of " + name + " committed; see " + caller.log());
-        }
+                .requiredBody(Result.class);
+        int committed = result.measured().committed();
         databases.awaitCleanup();
         Map<String, Double> spent = new TreeMap<>();
         cpu().forEach((kind, time) -> spent.put(
-                kind, time.minus(before.getOrDefault(kind, Duration.ZERO)).toNanos() / 1e6 / result.committed()));
+                kind, time.minus(before.getOrDefault(kind, Duration.ZERO)).toNanos() / 1e6 / committed));
         ledger = ledger.plus(load, result);
-        databases.verify(name, ledger);
+        failed += result.failed();
         return new Slice(result, spent);
     }
 
+    /** Audits all work since the start. Throws an exception if Concordat has left any of it inconsistent. */
+    Audit.Findings audit() {
+        if (variant.mode != Service.Mode.CONCORDAT) {
+            return databases.audit(ledger);
+        }
+        // The phase two of a transaction that failed may still be running.
+        return await("consistent data")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> databases.audit(ledger), Audit.Findings.NONE::equals);
+    }
+
     private Map<String, Duration> cpu() {
-        return Map.of(
-                "caller", cpuOf(handles(List.of(caller))),
-                "each service", cpuOf(handles(services)).dividedBy(2),
-                "servers", cpuOf(servers.processes()),
-                "database", databases.cpu());
+        Map<String, Duration> cpu =
+                new HashMap<>(Map.of("servers", cpuOf(servers.processes()), "database", databases.cpu()));
+        services.forEach(service -> cpu.merge(service.name(), cpuOf(handles(List.of(service))), Duration::plus));
+        return cpu;
     }
 
     static List<ProcessHandle> handles(List<JavaProcess> processes) {

@@ -1,17 +1,18 @@
 package dev.concordat.verification.benchmark.comparison;
 
 import dev.concordat.verification.benchmark.app.Load;
-import dev.concordat.verification.benchmark.comparison.Databases.Totals;
+import dev.concordat.verification.benchmark.app.Result;
 
-/** What a deployment's databases must contain. A transaction that failed may have committed, but only as a whole. */
-record Ledger(Range transfers, Range orders, long failed) {
+/** How many transactions a deployment's databases must contain. One that failed may have committed. */
+record Ledger(Range orders, Range payments, Range transfers) {
 
-    static final Ledger EMPTY = new Ledger(new Range(0, 0), new Range(0, 0), 0);
+    static final Ledger EMPTY = new Ledger(new Range(0, 0), new Range(0, 0), new Range(0, 0));
 
     record Range(long min, long max) {
 
-        Range plus(Load.Result result, long each) {
-            return new Range(min + each * result.committed(), max + each * (result.committed() + result.failed()));
+        Range plus(Result.Outcomes outcomes, long each) {
+            return new Range(
+                    min + each * outcomes.committed(), max + each * (outcomes.committed() + outcomes.failed()));
         }
 
         boolean contains(long value) {
@@ -19,18 +20,13 @@ record Ledger(Range transfers, Range orders, long failed) {
         }
     }
 
-    Ledger plus(Load load, Load.Result result) {
-        return new Ledger(
-                transfers.plus(result, load.transfers()),
-                orders.plus(result, load.placesOrders() ? 1 : 0),
-                failed + result.failed());
+    Ledger plus(Load load, Result result) {
+        return load instanceof Load.Transfer transfer
+                ? new Ledger(orders, payments, transfers.plus(result.measured(), transfer.count()))
+                : new Ledger(orders.plus(result.measured(), 1), payments.plus(result.payments(), 1), transfers);
     }
 
-    boolean matches(Totals totals) {
-        return totals.debited() == totals.credited()
-                && transfers.contains(totals.credited())
-                && totals.orderLines() == totals.confirmedLines()
-                && totals.orderLines() % Load.ORDER_LINES == 0
-                && orders.contains(totals.orderLines() / Load.ORDER_LINES);
+    boolean matches(long placed, long paid, long credited) {
+        return orders.contains(placed) && payments.contains(paid) && transfers.contains(credited);
     }
 }

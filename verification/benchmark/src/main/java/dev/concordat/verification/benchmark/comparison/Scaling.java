@@ -2,23 +2,23 @@ package dev.concordat.verification.benchmark.comparison;
 
 import dev.concordat.verification.benchmark.Settings;
 import dev.concordat.verification.benchmark.app.Load;
-import dev.concordat.verification.benchmark.app.Load.Result;
+import dev.concordat.verification.benchmark.app.Result;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Compares the cost of a call at the usual size with that at ten times the size, in alternating slices. */
-record Scaling(Settings settings, Case measured) {
+record Scaling(Settings settings, Case.Kind kind, Load.Transfer load) {
 
     private static final int FACTOR = 10;
 
     private record Sample(Result result, int calls) {
 
         double perCall() {
-            return result.p50() / calls;
+            return Statistics.median(result.measured().latencies()) / calls;
         }
     }
 
@@ -38,13 +38,16 @@ record Scaling(Settings settings, Case measured) {
         List<Sample> usual = new ArrayList<>();
         List<Sample> tenfold = new ArrayList<>();
         for (int round = 0; round < settings.rounds(); round++) {
-            usual.add(run(deployment, measured.load()));
-            tenfold.add(runTenfold(deployment, measured.load()));
+            usual.add(run(deployment, load.count()));
+            tenfold.add(runTenfold(deployment));
         }
         return "| %s | %s | %s | %d |%n"
                 .formatted(
-                        deployment.name(),
-                        cells(usual, tenfold, sample -> sample.result().lastCalls()),
+                        deployment.variant().title,
+                        cells(
+                                usual,
+                                tenfold,
+                                sample -> Statistics.median(sample.result().lastCalls())),
                         cells(usual, tenfold, Sample::perCall),
                         IntStream.range(0, usual.size())
                                 .map(round -> usual.get(round).result().failed()
@@ -52,22 +55,27 @@ record Scaling(Settings settings, Case measured) {
                                 .sum());
     }
 
-    private Sample runTenfold(Deployment deployment, Load load) throws SQLException {
-        return measured.kind() == Case.Kind.MORE_SESSIONS
-                ? deployment.databases().withMoreSessions(FACTOR, () -> run(deployment, load))
-                : run(deployment, new Load(load.flow(), load.callers(), load.rows(), FACTOR * load.transfers()));
+    private Sample runTenfold(Deployment deployment) throws SQLException {
+        return kind == Case.Kind.MORE_SESSIONS
+                ? deployment.databases().withMoreSessions(FACTOR, () -> run(deployment, load.count()))
+                : run(deployment, FACTOR * load.count());
     }
 
-    private Sample run(Deployment deployment, Load load) {
-        return new Sample(deployment.run(load, settings.slice()).result(), 2 * load.transfers());
+    private Sample run(Deployment deployment, int transfers) {
+        Load sized = new Load.Transfer(load.callers(), load.flow(), transfers, load.pause());
+        return new Sample(
+                deployment.run(sized, settings.slice(), System.nanoTime()).result(), 2 * transfers);
     }
 
-    private static String cells(List<Sample> usual, List<Sample> tenfold, ToDoubleFunction<Sample> metric) {
+    private static String cells(List<Sample> usual, List<Sample> tenfold, Function<Sample, Double> metric) {
+        List<Double> before = usual.stream().map(metric).toList();
+        List<Double> after = tenfold.stream().map(metric).toList();
         return String.format(
                 Locale.ROOT,
                 "%.2f | %.2f | %s",
-                Table.median(usual, metric),
-                Table.median(tenfold, metric),
-                Table.ratio(tenfold, usual, metric));
+                Statistics.median(before),
+                Statistics.median(after),
+                Statistics.withRange(
+                        Statistics.median(after) / Statistics.median(before), Statistics.ratios(after, before)));
     }
 }

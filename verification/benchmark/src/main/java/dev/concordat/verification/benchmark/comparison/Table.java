@@ -1,73 +1,69 @@
 package dev.concordat.verification.benchmark.comparison;
 
-import dev.concordat.verification.benchmark.comparison.Deployment.Slice;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import dev.concordat.verification.benchmark.app.Result;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
+import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
-/** Formats the medians of one case as Markdown. A ratio compares the slices of the same round. */
+/** Formats measurements as Markdown. A ratio is the rate of a case's first variant over that of the row's. */
 final class Table {
 
-    /** Ends the name of a subject that runs the version in {@code benchmark.baseline}. */
-    static final String BASELINE = "-baseline";
+    private Table() {}
 
-    private final LinkedHashMap<String, List<Slice>> subjects = new LinkedHashMap<>();
-
-    void add(String subject, Slice slice) {
-        subjects.computeIfAbsent(subject, name -> new ArrayList<>()).add(slice);
+    /** Returns the table of the performance page. */
+    static String summary(Map<Case, List<Measurement>> cases) {
+        StringBuilder table = new StringBuilder("""
+                | case | product | per second | ratio (range) | p99, ms | failed | inconsistent |
+                |---|---|--:|--:|--:|--:|--:|
+                """);
+        cases.forEach((measured, all) -> all.forEach(each -> table.append(summaryRow(measured, all.getFirst(), each))));
+        return table.toString();
     }
 
-    String markdown() {
-        return subjects.entrySet().stream()
-                .map(subject -> row(subject.getKey(), subject.getValue()))
-                .collect(Collectors.joining(
-                        "",
-                        "| | commits/s | ratio to " + subjects.firstEntry().getKey()
-                                + " (range) | to the baseline | p50 ms | p99 ms | CPU ms per commit | failed |\n|---|---|---|---|---|---|---|---|\n",
-                        ""));
-    }
-
-    private String row(String subject, List<Slice> slices) {
-        List<Slice> reference = subjects.sequencedValues().getFirst();
-        List<Slice> baseline = subjects.get(subject + BASELINE);
+    private static String summaryRow(Case measured, Measurement first, Measurement row) {
+        boolean isFirst = row.variant() == first.variant();
         return String.format(
                 Locale.ROOT,
-                "| %s | %.0f | %s | %s | %.1f | %.0f | %s | %d |%n",
-                subject,
-                median(slices, slice -> slice.result().perSecond()),
-                ratio(slices, reference, slice -> slice.result().perSecond()),
-                baseline == null
+                "| %s | %s | %.1f | %s | %,.0f | %d | %d |%n",
+                isFirst ? measured.fullTitle() : "",
+                row.variant().title,
+                row.rate(),
+                isFirst
                         ? ""
-                        : ratio(slices, baseline, slice -> slice.result().perSecond()),
-                median(slices, slice -> slice.result().p50()),
-                median(slices, slice -> slice.result().p99()),
-                slices.getFirst().cpu().keySet().stream()
-                        .map(kind -> cpu(slices, kind))
-                        .collect(Collectors.joining(", ")),
-                slices.stream().mapToInt(slice -> slice.result().failed()).sum());
+                        : Statistics.withRange(
+                                first.rate() / row.rate(), Statistics.ratios(first.rates(), row.rates())),
+                row.latency(99),
+                row.sum(Result::failed),
+                row.inconsistent());
     }
 
-    private static String cpu(List<Slice> slices, String kind) {
-        return String.format(Locale.ROOT, "%s %.3f", kind, median(slices, slice -> slice.cpu()
-                .getOrDefault(kind, 0.0)));
+    /** Returns what the summary leaves out of one case. */
+    static String details(List<Measurement> all) {
+        return """
+                | product | rate in each round | committed | rolled back | p50, ms | CPU time per commit, ms | conditions violated so far |
+                |---|---|--:|--:|--:|---|---|
+                """ + all.stream().map(Table::detailRow).collect(Collectors.joining());
     }
 
-    /** Formats the median and the range of the ratios between slices of the same round. */
-    static <T> String ratio(List<T> slices, List<T> reference, ToDoubleFunction<T> metric) {
-        double[] ratios = IntStream.range(0, slices.size())
-                .mapToDouble(
-                        round -> metric.applyAsDouble(slices.get(round)) / metric.applyAsDouble(reference.get(round)))
-                .sorted()
-                .toArray();
+    private static String detailRow(Measurement row) {
         return String.format(
-                Locale.ROOT, "%.2f (%.2f to %.2f)", ratios[ratios.length / 2], ratios[0], ratios[ratios.length - 1]);
+                Locale.ROOT,
+                "| %s | %s | %d | %d | %.1f | %s | %s |%n",
+                row.variant().title,
+                rates(row.rates()),
+                row.sum(result -> result.measured().committed()),
+                row.sum(result -> result.measured().rolledBack()),
+                row.latency(50),
+                row.cpu().entrySet().stream()
+                        .map(kind -> String.format(Locale.ROOT, "%s %.2f", kind.getKey(), kind.getValue()))
+                        .collect(Collectors.joining(", ")),
+                String.join(", ", row.violated()));
     }
 
-    static <T> double median(List<T> slices, ToDoubleFunction<T> metric) {
-        return slices.stream().mapToDouble(metric).sorted().toArray()[slices.size() / 2];
+    static String rates(List<Double> rates) {
+        return rates.stream()
+                .map(rate -> String.format(Locale.ROOT, "%.1f", rate))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -18,7 +18,9 @@ class ComparisonBenchmark {
                 "unshare",
                 "--net",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1"));
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.awt.headless=true",
+                "-Dstdout.encoding=UTF-8"));
         System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.startsWith("benchmark."))
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
