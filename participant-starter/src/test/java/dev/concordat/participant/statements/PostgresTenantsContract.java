@@ -95,7 +95,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
         assertThat(late.call(() -> setConfig(RED)).rollbackCause())
                 .get()
                 .asString()
-                .contains("set_config", "timed out");
+                .contains("a setting could not join", "timed out");
     }
 
     private void setConfig(String value) {

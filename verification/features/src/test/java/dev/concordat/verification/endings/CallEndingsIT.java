@@ -91,7 +91,7 @@ class CallEndingsIT {
         "RESPONDS_409, NOTHING, HIDING_WEB_CLIENT"
     })
     void abortNamesTheRouteAndTheCauses(Ending ending, Surrounding around, Caller caller) throws Exception {
-        Case hidden = new Case(ending, around, caller, false);
+        EndingCase hidden = new EndingCase(ending, around, caller, false);
 
         assertThat(hidden.run(boot3, boot4).outcome()).contains("/" + ending, "undone", "error page");
         assertThat(hidden.run(boot4, boot3).outcome()).contains("/" + ending, "undone", "error page");
@@ -102,7 +102,8 @@ class CallEndingsIT {
     void earlierDefaultsOnlyWarn() throws Exception {
         try (Service lenient = Service.start("endings2027", "4.2", List.of(), "2027", directory, reaper)) {
             ServiceProcess.awaitReady(lenient.process());
-            Case hidden = new Case(Ending.THROWS, Surrounding.ERROR_PAGE_SUCCEEDS, Caller.REST_CLIENT, false);
+            EndingCase hidden =
+                    new EndingCase(Ending.THROWS, Surrounding.ERROR_PAGE_SUCCEEDS, Caller.REST_CLIENT, false);
 
             assertThat(violations(lenient, boot4, hidden::equals))
                     .singleElement()
@@ -129,10 +130,11 @@ class CallEndingsIT {
     @Test
     void plainCallerMayFollowTheRedirectOfAReadAfterItsWrite() throws Exception {
         PlainCaller plain = PlainCaller.begin(servers.coordinator());
-        Http http = Case.clientOf(plain);
+        Http http = EndingCase.clientOf(plain);
 
         http.send("POST", boot4.url().resolve("/RETURNS?row=first"));
-        assertThat(Case.follow(http, http.get(boot4.url().resolve("/latest"))).body())
+        assertThat(EndingCase.follow(http, http.get(boot4.url().resolve("/latest")))
+                        .body())
                 .isEqualTo("done");
         assertThat(http.get(boot4.url().resolve("/REDIRECT_VIEW?row=second")).statusCode())
                 .isEqualTo(409);
@@ -146,7 +148,7 @@ class CallEndingsIT {
         PlainCaller plain = PlainCaller.begin(servers.coordinator());
         HttpRequest.Builder request = HttpRequest.newBuilder(boot4.url().resolve("/download?row=large"));
 
-        try (InputStream body = Case.clientOf(plain)
+        try (InputStream body = EndingCase.clientOf(plain)
                 .send(request, HttpResponse.BodyHandlers.ofInputStream())
                 .body()) {
             assertThat(body.transferTo(OutputStream.nullOutputStream())).isEqualTo(400_000_000);
@@ -156,26 +158,26 @@ class CallEndingsIT {
         assertThat(settledRows(boot4)).contains("large");
     }
 
-    private static boolean isSimple(Case each) {
+    private static boolean isSimple(EndingCase each) {
         return each.around() == Surrounding.NOTHING && each.caller() == Caller.REST_CLIENT;
     }
 
     /** Selects a Latin square, which has every pair because there are no fewer endings or surroundings than callers. */
-    private static boolean coversPairs(Case each, int shift) {
+    private static boolean coversPairs(EndingCase each, int shift) {
         int position = List.of(Ending.values()).indexOf(each.ending())
                 + List.of(Surrounding.values()).indexOf(each.around())
                 + shift;
         return each.caller() == List.of(Caller.values()).get(position % Caller.values().length);
     }
 
-    private static List<Case> allCases() {
-        List<Case> cases = new ArrayList<>();
+    private static List<EndingCase> allCases() {
+        List<EndingCase> cases = new ArrayList<>();
         for (Ending ending : Ending.values()) {
             for (Surrounding around : Surrounding.values()) {
                 for (Caller caller : Caller.values()) {
-                    cases.add(new Case(ending, around, caller, false));
+                    cases.add(new EndingCase(ending, around, caller, false));
                     if (cases.getLast().isOrdinarySuccess()) {
-                        cases.add(new Case(ending, around, caller, true));
+                        cases.add(new EndingCase(ending, around, caller, true));
                     }
                 }
             }
@@ -183,11 +185,12 @@ class CallEndingsIT {
         return cases;
     }
 
-    private List<String> violations(Service initiator, Service callee, Predicate<Case> selected) throws Exception {
+    private List<String> violations(Service initiator, Service callee, Predicate<EndingCase> selected)
+            throws Exception {
         List<String> violations = new ArrayList<>();
-        Map<Case, Case.Result> results = new LinkedHashMap<>();
-        for (Case each : allCases().stream().filter(selected).toList()) {
-            Case.Result result = each.run(initiator, callee);
+        Map<EndingCase, EndingCase.Result> results = new LinkedHashMap<>();
+        for (EndingCase each : allCases().stream().filter(selected).toList()) {
+            EndingCase.Result result = each.run(initiator, callee);
             results.put(each, result);
             if (each.mustCommit() && !result.committed()) {
                 violations.add("no commit: " + each + " " + result);

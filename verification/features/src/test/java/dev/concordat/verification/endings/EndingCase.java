@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** A transaction with one call. Unless it {@code aborts}, the caller tries to commit even after an error. */
-record Case(Ending ending, Surrounding around, Caller caller, boolean aborts) {
+record EndingCase(Ending ending, Surrounding around, Caller caller, boolean aborts) {
 
     static final Http HTTP = new Http(ServiceProcess.LIMIT);
 
