@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.CoordinatorLauncher;
 import dev.concordat.verification.support.CoordinatorNode;
+import dev.concordat.verification.support.FileMutex;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public record Release(Path directory) {
             "db-migrations/target/concordat-db-migrations.jar");
 
     /** Builds a release, such as 0.4, or a commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
-    public static Release of(String version) throws IOException, InterruptedException {
+    public static Release of(String version) throws IOException {
         Properties releases = load(REPOSITORY.resolve("verification/releases.properties"));
         String commit = releases.getProperty(version, version);
         String local = System.getProperty("maven.repo.local");
@@ -44,10 +45,13 @@ public record Release(Path directory) {
                 ? Path.of(local, ".cache", "concordat-releases")
                 : Path.of("target/release-jars");
         Release release = new Release(cache.resolve(commit).toAbsolutePath());
-        if (!Files.exists(release.directory)) {
-            release.build(commit);
-        }
-        return release;
+        // The tests of two modules may need the same release concurrently.
+        return FileMutex.run(cache.resolve(commit + ".lock"), () -> {
+            if (!Files.exists(release.directory)) {
+                release.build(commit);
+            }
+            return release;
+        });
     }
 
     public Path coordinator() {
@@ -80,7 +84,7 @@ public record Release(Path directory) {
         return directory.resolve(Path.of(jar).getFileName());
     }
 
-    private void build(String commit) throws IOException, InterruptedException {
+    private void build(String commit) throws IOException {
         Files.createDirectories(LOG.getParent());
         Path source = Files.createTempDirectory("concordat-release-");
         String archive = source.resolve("source.tar").toString();
@@ -132,8 +136,7 @@ public record Release(Path directory) {
         return command;
     }
 
-    private static boolean run(Path directory, List<String> command, ProcessReaper leash)
-            throws IOException, InterruptedException {
+    private static boolean run(Path directory, List<String> command, ProcessReaper leash) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -142,6 +145,9 @@ public record Release(Path directory) {
         builder.environment().keySet().removeAll(List.of("MAVEN_PROJECTBASEDIR", "MAVEN_CMD_LINE_ARGS"));
         Process process = builder.start();
         leash.register(process);
-        return process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
+        return process.onExit()
+                .thenApply(ended -> ended.exitValue() == 0)
+                .completeOnTimeout(false, LIMIT_MINUTES, TimeUnit.MINUTES)
+                .join();
     }
 }

@@ -51,7 +51,7 @@ class ReleasedVersionsIT {
     private static final String LAST_WITHOUT_TICKETS = "0.7";
 
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "0.7").split(","));
+        return Stream.of(System.getProperty("releases", "0.8").split(","));
     }
 
     @ParameterizedTest
@@ -62,14 +62,20 @@ class ReleasedVersionsIT {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void thisStarterWorksWithReleasedCoordinator(String version) throws Exception {
+    void thisStarterWorksWithReleasedCoordinatorWhoseLogThisVersionOpens(String version) throws Exception {
         Release release = Release.of(version);
         Path data = Files.createTempDirectory("concordat-released-");
         CoordinatorNode node = CoordinatorNode.single("coordinator-" + version, data.resolve("log"));
         try (ProcessReaper leash = ProcessReaper.start(data)) {
-            release.start(node, leash).awaitReady();
+            JavaProcess released = release.start(node, leash);
+            released.awaitReady();
 
-            assertBothStartersWork(version, node.url(), "released");
+            String participant = assertBothStartersWork(version, node.url(), "released");
+
+            List<String> stored = SharedServers.statuses(node.url(), participant);
+            released.kill();
+            SharedServers.launcher().start(node, released.log(), leash).awaitReady();
+            assertThat(SharedServers.statuses(node.url(), participant)).isEqualTo(stored);
         }
     }
 
@@ -191,7 +197,8 @@ class ReleasedVersionsIT {
         }
     }
 
-    private static void assertBothStartersWork(String version, URI coordinator, String prefix) throws Exception {
+    /** Returns the name of one of the two services. */
+    private static String assertBothStartersWork(String version, URI coordinator, String prefix) throws Exception {
         try (CounterServices released = new CounterServices(Release.of(version));
                 CounterServices current = new CounterServices()) {
             List<CounterDatabase> counters = Stream.of("old", "new")
@@ -223,7 +230,7 @@ class ReleasedVersionsIT {
             if (prefix.equals("upgraded") && version.compareTo(FIRST_WITH_RECEIPTS) >= 0) {
                 JavaProcess sibling = start(current, counters.getFirst(), coordinator);
                 ServiceProcess.awaitReady(sibling);
-                assertPlainCallerWorks(coordinator, older, sibling, newer);
+                assertPlainCallerWorks(version, coordinator, older, sibling, newer);
                 awaitValue(counters, commits + 2);
             }
             for (CounterDatabase counter : counters) {
@@ -231,15 +238,18 @@ class ReleasedVersionsIT {
                         .untilAsserted(() -> assertThat(SharedServers.statuses(coordinator, counter.participant()))
                                 .containsOnly("committed", "aborted"));
             }
+            return counters.getFirst().participant();
         }
     }
 
     /** The released instance becomes the holder as a nested callee, and its upgraded sibling forwards a call to it. */
     private static void assertPlainCallerWorks(
-            URI coordinator, JavaProcess older, JavaProcess sibling, JavaProcess newer) {
+            String version, URI coordinator, JavaProcess older, JavaProcess sibling, JavaProcess newer) {
         PlainCaller caller = PlainCaller.begin(coordinator);
 
-        assertThat(caller.call(older.url() + "/increment").status()).isEqualTo(400);
+        if (version.compareTo(LAST_WITHOUT_TICKETS) <= 0) {
+            assertThat(caller.call(older.url() + "/increment").status()).isEqualTo(400);
+        }
         assertThat(List.of(
                         caller.callAsync(newer.url() + "/commit", "[\"" + older.url() + "\"]")
                                 .join(),
