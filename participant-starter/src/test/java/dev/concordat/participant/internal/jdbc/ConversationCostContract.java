@@ -146,6 +146,18 @@ public abstract class ConversationCostContract {
                 .orElseThrow();
     }
 
+    /** Returns the round trips of a first call that runs one query in a read-only local transaction. */
+    protected final int readOnlyCall() {
+        TransactionTemplate reader = new TransactionTemplate(new DataSourceTransactionManager(dataSource()));
+        reader.setReadOnly(true);
+        Runnable query = () -> reader.executeWithoutResult(
+                status -> new JdbcTemplate(dataSource()).queryForList("select text from note where text = ?", "a"));
+        return IntStream.range(0, 5)
+                .map(run -> call(locator(), PooledService.newKey("1"), 1, HolderList.EMPTY, ScopePolicy.DEFAULT, query))
+                .min()
+                .orElseThrow();
+    }
+
     private Cost measure(@Nullable HolderList first, @Nullable HolderList later) {
         HolderLocator locator = locator();
         List<Cost> costs = IntStream.range(0, 5)
@@ -177,6 +189,21 @@ public abstract class ConversationCostContract {
     }
 
     private int call(HolderLocator locator, BranchKey key, int number, @Nullable HolderList list, ScopePolicy policy) {
+        return call(locator, key, number, list, policy, () -> new TransactionTemplate(
+                        new DataSourceTransactionManager(dataSource()))
+                .executeWithoutResult(status -> new JdbcTemplate(dataSource())
+                        .update(
+                                "insert into note (text) values (?)",
+                                UUID.randomUUID().toString())));
+    }
+
+    private int call(
+            HolderLocator locator,
+            BranchKey key,
+            int number,
+            @Nullable HolderList list,
+            ScopePolicy policy,
+            Runnable work) {
         TransactionHeader header = new TransactionHeader(
                         key.transaction(), Duration.ofMinutes(1), new BranchId(Integer.toString(number)))
                 .withPrepare(PrepareMode.ON_REQUEST);
@@ -186,11 +213,7 @@ public abstract class ConversationCostContract {
             IncomingCall call = open(header, parameters);
             call.scope().setPolicy(policy, false);
             try (BranchScope.Binding binding = call.scope().bind()) {
-                new TransactionTemplate(new DataSourceTransactionManager(dataSource()))
-                        .executeWithoutResult(status -> new JdbcTemplate(dataSource())
-                                .update(
-                                        "insert into note (text) values (?)",
-                                        UUID.randomUUID().toString()));
+                work.run();
             }
             call.finish(false, 200, null);
         });

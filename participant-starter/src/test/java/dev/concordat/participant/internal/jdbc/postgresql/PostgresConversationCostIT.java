@@ -86,6 +86,11 @@ class PostgresConversationCostIT extends ConversationCostContract {
         return 1;
     }
 
+    @Test
+    void readOnlyCallNeedsOnlyItsQueryAndItsCommit() {
+        assertThat(readOnlyCall()).isEqualTo(2);
+    }
+
     /** Those of the vote and of phase two are sent with the branch's name, so the server parses them each time. */
     @Test
     void branchExecutesNineStatementsAndParsesSix() {

@@ -92,7 +92,8 @@ final class PostgresBranch implements OpenBranch {
     @Override
     public void inspectSql(@Nullable String sql) {
         if (sql == null) {
-            likelyReadOnly = false;
+            // A conversation enlists before a statement has its text. The commit still checks for writes.
+            likelyReadOnly &= !writable;
             return;
         }
         PostgresTraits traits = driver.rules().traits(sql);
