@@ -64,6 +64,7 @@ public final class WarmUp {
                 printResult(label, isWarm, elapsed, jitShare);
                 return isWarm;
             }
+            OUT.printf("%s: %.1f a second, compilers take %.0f %%%n", label, rate, 100 * jitShare);
             rateBefore = rate;
         }
     }
