@@ -27,14 +27,14 @@ public final class Coordinators implements AutoCloseable {
 
     /** Starts the nodes and waits until all are ready. */
     public Coordinators(int count) {
-        this(count, Build.CURRENT);
+        this(count, Build.CURRENT, Settings.JVM);
     }
 
-    public Coordinators(int count, Build build) {
+    public Coordinators(int count, Build build, List<String> jvmOptions) {
         try {
             Path data = Files.createTempDirectory("concordat-benchmark-");
             this.reaper = ProcessReaper.start(data);
-            CoordinatorLauncher launcher = CoordinatorLauncher.of(build.coordinator(), Settings.JVM);
+            CoordinatorLauncher launcher = CoordinatorLauncher.of(build.coordinator(), jvmOptions);
             List<String> names =
                     IntStream.range(0, count).mapToObj(index -> "n" + index).toList();
             this.nodes = CoordinatorNode.cluster(names, data).stream()

@@ -18,7 +18,8 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
     private static final int DEFAULT_POOL = 10;
     private static final int MANY = Load.MAX_CALLERS;
 
-    private static final Environment POSTGRESQL = new Environment(Engine.POSTGRESQL, Topology.USUAL, README_POOL);
+    private static final Environment POSTGRESQL =
+            new Environment(Engine.POSTGRESQL, Topology.USUAL, README_POOL, Compilers.DEFAULT);
     private static final Environment MYSQL = new Environment(Engine.MYSQL, Topology.USUAL, README_POOL);
     private static final Environment MARIADB = new Environment(Engine.MARIADB, Topology.USUAL, DEFAULT_POOL);
     private static final Environment DEFAULT_POOLS = new Environment(Engine.POSTGRESQL, Topology.USUAL, DEFAULT_POOL);
@@ -98,7 +99,16 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
     }
 
     /** What is deployed. Cases with the same environment share their processes. */
-    record Environment(Engine engine, Topology topology, int poolSize) {}
+    record Environment(Engine engine, Topology topology, int poolSize, Compilers compilers) {
+
+        Environment {
+            compilers = compilers.unlessOverridden();
+        }
+
+        Environment(Engine engine, Topology topology, int poolSize) {
+            this(engine, topology, poolSize, Compilers.C1);
+        }
+    }
 
     private static Case rate(String name, String title, Environment environment, Load load) {
         return new Case(name, title, environment, Kind.RATE, load);
@@ -113,7 +123,7 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
     }
 
     String fullTitle() {
-        return environment.engine().title + ": " + title;
+        return environment.engine().title + (environment.compilers() == Compilers.C1 ? " (C1): " : ": ") + title;
     }
 
     /** Whether a transaction has several local transactions in one database, which Seata's XA mode runs as separate branches. */

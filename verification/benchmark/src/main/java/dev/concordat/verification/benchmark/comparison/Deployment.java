@@ -46,7 +46,7 @@ final class Deployment implements AutoCloseable {
     private final RestClient client = RestClient.builder()
             .requestFactory(new SimpleClientHttpRequestFactory())
             .build();
-    private final List<String> options = new ArrayList<>(Settings.JVM);
+    private final List<String> options = new ArrayList<>();
     private final Servers servers;
     private final List<JavaProcess> services = new ArrayList<>();
     private final List<Nginx> proxies = new ArrayList<>();
@@ -68,7 +68,8 @@ final class Deployment implements AutoCloseable {
         int warehouses = cases.stream().anyMatch(each -> each.load() instanceof Load.Orders) ? Load.MAX_CALLERS : 0;
         this.databases = new Databases(
                 DatabaseServer.start(environment.engine(), maxSessions), warehouses, variant == Variant.AT);
-        this.servers = startServers(variant, environment.topology() == Case.Topology.THREE_NODES ? 3 : 1, network);
+        this.servers = startServers(variant, environment, network);
+        options.addAll(environment.compilers().jvmOptions());
         options.addAll(servers.clientOptions());
         Path jar = LauncherJar.write(
                 directory.resolve("service.jar"),
@@ -83,17 +84,21 @@ final class Deployment implements AutoCloseable {
             this.caller = start(jar, "orders", 1, List.of("orders"));
         }
         services.forEach(JavaProcess::awaitReady);
+        jvms().forEach(Compilers::prioritize);
     }
 
-    private static Servers startServers(Variant variant, int count, Namespace network) throws IOException {
+    private static Servers startServers(Variant variant, Environment environment, Namespace network)
+            throws IOException {
+        int count = environment.topology() == Case.Topology.THREE_NODES ? 3 : 1;
+        List<String> jvmOptions = environment.compilers().jvmOptions();
         return switch (variant.mode) {
             case PLAIN, NARAYANA -> new Servers(List.of(), List.of(), () -> {});
             case SEATA_AT, SEATA_XA -> {
-                SeataServers seata = new SeataServers(count, network);
+                SeataServers seata = new SeataServers(count, jvmOptions, network);
                 yield new Servers(seata.processes(), seata.clientOptions(), seata::close);
             }
             case CONCORDAT -> {
-                Coordinators nodes = new Coordinators(count, variant.build());
+                Coordinators nodes = new Coordinators(count, variant.build(), jvmOptions);
                 List<String> clientOptions = Stream.of(
                                 List.of(
                                         "concordat.coordinator.urls=" + nodes.urls(),

@@ -3,13 +3,13 @@ package dev.concordat.verification.benchmark.comparison;
 import dev.concordat.verification.benchmark.Settings;
 import dev.concordat.verification.benchmark.app.Load;
 import dev.concordat.verification.benchmark.comparison.Deployment.Slice;
+import dev.concordat.verification.support.CpuUsage;
+import dev.concordat.verification.support.WarmUp;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.springframework.util.LinkedMultiValueMap;
@@ -20,6 +20,10 @@ final class Rounds {
 
     /** The factor by which a rate must exceed all earlier ones to count as rising. */
     private static final double RISING = 1.05;
+
+    private static final double MAX_JIT_SHARE = 0.05;
+    private static final int MAX_WARM_UP_SLICES = 20;
+    private static final PrintStream OUT = System.out;
 
     private final List<Deployment> deployments;
     private final List<Deployment> turns;
@@ -33,18 +37,26 @@ final class Rounds {
         this.settings = settings;
     }
 
-    /** Runs rounds until each rate has stopped rising. The deployments have been idle, or have run another load. */
+    /** Warms up the deployments again, since they have been idle or have run another load. A discarded round follows. */
     void warmUp() {
-        Map<Deployment, Double> best = new HashMap<>();
-        Set<Deployment> level = new HashSet<>();
-        while (!level.containsAll(deployments)) {
-            runRound((deployment, slice) -> {
-                double rate = slice.result().perSecond();
-                if (rate <= RISING * best.getOrDefault(deployment, 0.0)) {
-                    level.add(deployment);
-                }
-                best.merge(deployment, rate, Math::max);
-            });
+        deployments.forEach(this::runUntilLevel);
+        runRound((deployment, slice) -> {});
+    }
+
+    private void runUntilLevel(Deployment deployment) {
+        double best = 0;
+        for (int slice = 0; slice < MAX_WARM_UP_SLICES; slice++) {
+            List<CpuUsage> before = WarmUp.usages(deployment.jvms());
+            double rate = deployment
+                    .run(load, settings.slice(), System.nanoTime())
+                    .result()
+                    .perSecond();
+            double jitShare = WarmUp.jitShare(before, WarmUp.usages(deployment.jvms()));
+            OUT.printf("%s: %.1f a second, compilers take %.0f %%%n", deployment.variant().title, rate, 100 * jitShare);
+            if (rate <= RISING * best && jitShare < MAX_JIT_SHARE) {
+                return;
+            }
+            best = Math.max(best, rate);
         }
     }
 

@@ -28,7 +28,7 @@ final class SeataServers implements AutoCloseable {
     private final List<JavaProcess> servers = new ArrayList<>();
     private final List<Integer> ports;
 
-    SeataServers(int count, Namespace network) throws IOException {
+    SeataServers(int count, List<String> jvmOptions, Namespace network) throws IOException {
         Path directory = Files.createTempDirectory("concordat-seata-");
         this.reaper = ProcessReaper.start(directory);
         this.ports = Stream.generate(network::reserveSeataPort).limit(count).toList();
@@ -43,7 +43,7 @@ final class SeataServers implements AutoCloseable {
                             name,
                             List.of(),
                             jar,
-                            options(port, directory.resolve(name)),
+                            options(jvmOptions, port, directory.resolve(name)),
                             List.of("-h", "127.0.0.1"),
                             URI.create("http://127.0.0.1:" + port)),
                     Settings.TARGET.resolve(name + ".log"),
@@ -56,8 +56,8 @@ final class SeataServers implements AutoCloseable {
                 .until(() -> isReady(port)));
     }
 
-    private List<String> options(int port, Path data) {
-        List<String> options = new ArrayList<>(Settings.JVM);
+    private List<String> options(List<String> jvmOptions, int port, Path data) {
+        List<String> options = new ArrayList<>(jvmOptions);
         Stream.of("lang", "lang.reflect", "util")
                 .forEach(name -> options.add("--add-opens=java.base/java." + name + "=ALL-UNNAMED"));
         options.addAll(List.of(
