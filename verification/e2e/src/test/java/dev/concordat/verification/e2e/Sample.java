@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
@@ -178,10 +179,18 @@ final class Sample implements AutoCloseable {
         dead.forEach(JavaProcess::awaitReady);
     }
 
-    /** Asserts that no branch is in doubt, that money is conserved, and that no transaction is partially applied. */
+    /**
+     * Waits until no branch is prepared, open or queued, and asserts that money is conserved and that no transaction is
+     * partially applied. A call that has timed out at its caller can still hold a connection that the next test needs.
+     */
     void assertSettled() {
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(ledgers().prepared()).isEmpty());
+        Leftovers leftovers = new Leftovers(
+                List.of(stack.postgres().admin()),
+                List.of(
+                        stack.bankA().url(),
+                        stack.bankB().url(),
+                        stack.transfer().url()));
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(leftovers.find()).isEmpty());
         assertThat(ledgers().audit().without(withoutRecord).violations()).isEmpty();
     }
 
