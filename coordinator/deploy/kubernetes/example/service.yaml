@@ -18,7 +18,7 @@ spec:
           image: orders
           env:
             - name: CONCORDAT_DEFAULTS
-              value: "2027-2"
+              value: "2027-3"
             - name: CONCORDAT_COORDINATOR_URLS
               value: http://concordat-nodes.concordat:8700
             # This service's line in the file "tokens".

@@ -70,9 +70,9 @@ class AotSwitchesTest {
                 .withPropertyValues("concordat.strict=on", "concordat.enabled=TRUE")
                 .run(context -> assertThat(context).hasBean("flagged"));
         builtWith("concordat.strict", "false")
-                .withPropertyValues("concordat.defaults=2027-2")
+                .withPropertyValues("concordat.defaults=2027-3")
                 .run(context -> assertThat(context).hasBean("flagged"));
-        builtWith("concordat.defaults", "2027-2")
+        builtWith("concordat.defaults", "2027-3")
                 .run(context -> assertThat(context).doesNotHaveBean("flagged"));
 
         assertThat(output.getAll()).doesNotContain(DIFFERS);

@@ -86,7 +86,7 @@ class CallsIT {
                 "hotel",
                 coordinator,
                 "concordat.participant.requires-new=join");
-        recommended = startTravel("concordat.defaults=2027-2");
+        recommended = startTravel("concordat.defaults=2027-3");
         withoutDefaults = startTravel(RunningNotes.EARLY_PREPARE);
     }
 

@@ -49,7 +49,7 @@ class ResponsesIT {
 
     @BeforeAll
     void start() {
-        bank = startBank("concordat.defaults=2027-2");
+        bank = startBank("concordat.defaults=2027-3");
     }
 
     private RunningNotes startBank(String defaults) {

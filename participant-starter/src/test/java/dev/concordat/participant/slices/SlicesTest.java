@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Tests an application that uses PostgreSQL in production and replaces it with an embedded database in its tests. */
 @Tag("long")
-@TestPropertySource(properties = "concordat.defaults=2027-2")
+@TestPropertySource(properties = "concordat.defaults=2027-3")
 class SlicesTest {
 
     private static final String PRODUCTION =

@@ -212,7 +212,7 @@ final class StatementsService implements AutoCloseable {
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + excluded,
-                        "--concordat.defaults=2027-2",
+                        "--concordat.defaults=2027-3",
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.start-wait=0s",

@@ -80,7 +80,7 @@ public final class RunningNotes implements AutoCloseable {
         all.put("spring.datasource.username", database.user());
         all.put("spring.datasource.password", database.password());
         all.put("spring.jpa.open-in-view", "false");
-        all.put("concordat.defaults", "2027-2");
+        all.put("concordat.defaults", "2027-3");
         // Journeys runs work without a local transaction, so that each test can begin its own.
         all.put("concordat.participant.missing-transactional", "allow");
         all.put("concordat.coordinator.urls", coordinator.url());

@@ -61,7 +61,7 @@ public final class PooledService implements AutoCloseable {
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + RunningNotes.RESILIENCE4J,
-                        "--concordat.defaults=2027-2",
+                        "--concordat.defaults=2027-3",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.grace=1h");
     }

@@ -63,7 +63,7 @@ import org.springframework.web.bind.annotation.RestController;
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
             "server.http2.enabled=true",
-            "concordat.defaults=2027-2",
+            "concordat.defaults=2027-3",
             "concordat.propagation.hosts=127.0.0.1",
             "concordat.await-completion=10s",
             "dubbo.enabled=false",

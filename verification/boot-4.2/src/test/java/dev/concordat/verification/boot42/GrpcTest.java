@@ -99,7 +99,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @Tag("long")
 class GrpcTest {
 
-    static final String RECOMMENDED = "concordat.defaults=2027-2";
+    static final String RECOMMENDED = "concordat.defaults=2027-3";
 
     @AutoClose
     private static final LocalPostgres SERVER = LocalPostgres.start();

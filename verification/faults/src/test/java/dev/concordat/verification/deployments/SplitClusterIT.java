@@ -47,7 +47,7 @@ class SplitClusterIT {
                 .withConfiguration(AutoConfigurations.of(ClassUtils.resolveClassName(CONFIGURATION, null)))
                 .withPropertyValues(
                         "spring.application.name=shop",
-                        "concordat.defaults=2027-2",
+                        "concordat.defaults=2027-3",
                         "concordat.coordinator.urls=" + urls);
     }
 }

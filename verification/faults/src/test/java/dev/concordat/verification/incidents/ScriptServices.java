@@ -56,7 +56,7 @@ final class ScriptServices implements AutoCloseable {
         this.coordinator = coordinator;
         // Starters up to 0.7 ignore concordat.defaults.
         this.recommended = release == null
-                ? Map.of("concordat.defaults", "2027-2")
+                ? Map.of("concordat.defaults", "2027-3")
                 : Map.of("concordat.single-transaction", "true", "concordat.strict", "true");
     }
 

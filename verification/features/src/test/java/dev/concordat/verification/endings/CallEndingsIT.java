@@ -51,8 +51,8 @@ class CallEndingsIT {
     void start() throws IOException {
         directory = Files.createTempDirectory("concordat-endings-");
         reaper = ProcessReaper.start(directory);
-        boot3 = Service.start("endings3", "3.5", List.of(), "2027-2", directory, reaper);
-        boot4 = Service.start("endings4", "4.2", List.of(), "2027-2", directory, reaper);
+        boot3 = Service.start("endings3", "3.5", List.of(), "2027-3", directory, reaper);
+        boot4 = Service.start("endings4", "4.2", List.of(), "2027-3", directory, reaper);
         ServiceProcess.awaitReady(boot3.process());
         ServiceProcess.awaitReady(boot4.process());
     }

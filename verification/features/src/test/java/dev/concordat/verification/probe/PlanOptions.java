@@ -38,7 +38,7 @@ record PlanOptions(
 
     /** The oracle expects REQUIRES_NEW to survive, and the plans begin their local transactions with templates. */
     static final Map<String, String> RECOMMENDED_SETTINGS = Map.of(
-            "concordat.defaults", "2027-2",
+            "concordat.defaults", "2027-3",
             "concordat.participant.requires-new", "independent",
             "concordat.participant.missing-transactional", "allow");
 

@@ -58,7 +58,7 @@ class AotIT {
                     "--spring.datasource.password=" + database.password(),
                     "--concordat.coordinator.urls=" + coordinator.url(),
                     "--concordat.await-completion=20s",
-                    "--concordat.defaults=2027-2",
+                    "--concordat.defaults=2027-3",
                     "--concordat.outbox.enabled=off",
                     "--concordat.one-phase-commit=on");
 
@@ -87,7 +87,7 @@ class AotIT {
                 .run(
                         AOT,
                         "--spring.application.name=gateway",
-                        "--concordat.defaults=2027-2",
+                        "--concordat.defaults=2027-3",
                         "--concordat.coordinator.urls=" + ClosedPort.URL);
 
         assertThat(exit.output()).contains("dataSources=0");
@@ -121,7 +121,7 @@ class AotIT {
             })
     void trainsWithSettingsThatOnlyADeploymentSatisfies(String settings) throws Exception {
         String arguments = "--spring.application.name=orders --spring.datasource.url=${DATABASE}"
-                + " --spring.datasource.driver-class-name=org.postgresql.Driver --concordat.defaults=2027-2"
+                + " --spring.datasource.driver-class-name=org.postgresql.Driver --concordat.defaults=2027-3"
                 + (" " + settings).replace(" ", " --concordat.").replace("CLOSED", ClosedPort.URL);
 
         Build.Exit exit = build.run(TRAINING, arguments.split(" "));

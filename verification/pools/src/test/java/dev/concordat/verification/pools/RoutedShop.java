@@ -56,7 +56,7 @@ class RoutedShop {
                 "spring.datasource.dynamic.hikari.min-idle",
                 "0",
                 "concordat.defaults",
-                "2027-2",
+                "2027-3",
                 "concordat.participant.requires-new",
                 "join",
                 "concordat.coordinator.urls",

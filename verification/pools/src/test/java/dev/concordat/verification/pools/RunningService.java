@@ -65,7 +65,7 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
                             .properties(
                                     "spring.main.banner-mode=off",
                                     "spring.application.name=bank",
-                                    "concordat.defaults=2027-2",
+                                    "concordat.defaults=2027-3",
                                     "concordat.coordinator.urls=" + coordinator.url())
                             .properties(properties)
                             .run());

@@ -58,7 +58,7 @@ final class MySqlService implements AutoCloseable {
                 "concordat.recovery.start-wait",
                 "0s",
                 "concordat.defaults",
-                "2027-2",
+                "2027-3",
                 "concordat.participant.drain",
                 "0s",
                 "concordat.recovery.grace",

@@ -122,6 +122,13 @@ class DefaultsTest {
                 .hasSize(10);
     }
 
+    @Test
+    void thirdSetAddsItsSettingsToTheSecond() {
+        assertThat(Defaults.SETS.get("2027-3"))
+                .containsAllEntriesOf(Defaults.SETS.get("2027-2"))
+                .hasSize(10);
+    }
+
     @ParameterizedTest
     @MethodSource("sources")
     void anySourceSelectsTheDefaults(Source source) {
@@ -156,8 +163,8 @@ class DefaultsTest {
                         .getFailure()
                         .rootCause()
                         .isInstanceOf(InvalidSettingException.class)
-                        .hasMessage(
-                                "concordat.defaults is '" + value + "', but this starter knows only 2027, 2027-2."));
+                        .hasMessage("concordat.defaults is '" + value
+                                + "', but this starter knows only 2027, 2027-2, 2027-3."));
     }
 
     /** Spring would bind such a bean without the defaults. */

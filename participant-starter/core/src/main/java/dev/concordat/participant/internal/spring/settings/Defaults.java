@@ -15,7 +15,7 @@ import org.springframework.core.env.Environment;
  * Supplies the values of the properties that {@code concordat.defaults} selects. They are applied when a property is read, so
  * the order of the property sources does not matter (ADR 99). Read them with {@link #get}, never from a bound bean.
  *
- * @param defaults Selects a set of recommended settings, whose meaning never changes. The latest is 2027-2. A property that
+ * @param defaults Selects a set of recommended settings, whose meaning never changes. The latest is 2027-3. A property that
  *     you set yourself takes precedence.
  */
 @ConfigurationProperties("concordat")
@@ -37,9 +37,13 @@ public record Defaults(@Nullable String defaults) {
             "concordat.participant.mysql-deadlock-detection", "true",
             "concordat.outbox.rocketmq", "true");
 
+    private static final Map<String, String> OF_2027_2 = union(OF_2027, ADDED_IN_2027_2);
+
+    private static final Map<String, String> ADDED_IN_2027_3 = Map.of();
+
     /** A released set never changes. A new recommendation needs a new set. */
     static final Map<String, Map<String, String>> SETS =
-            Map.of("2027", OF_2027, "2027-2", union(OF_2027, ADDED_IN_2027_2));
+            Map.of("2027", OF_2027, "2027-2", OF_2027_2, "2027-3", union(OF_2027_2, ADDED_IN_2027_3));
 
     /** Returns the name of the selected set, if any. Throws {@link InvalidSettingException} if it is unknown. */
     public static Optional<String> selected(Environment environment) {
