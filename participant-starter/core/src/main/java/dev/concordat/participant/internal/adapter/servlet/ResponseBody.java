@@ -92,6 +92,7 @@ final class ResponseBody extends OutputStream {
         return fileSize + tail.size();
     }
 
+    /** Makes no empty write, because a container may reject any write once the declared length is reached. */
     synchronized void writeTo(OutputStream out) throws IOException {
         if (file != null) {
             file.seek(0);
@@ -102,7 +103,9 @@ final class ResponseBody extends OutputStream {
                 out.write(part, 0, length);
             }
         }
-        tail.writeTo(out);
+        if (tail.size() > 0) {
+            tail.writeTo(out);
+        }
     }
 
     /** Ignores further writes until {@link #clear}, as a container does. */

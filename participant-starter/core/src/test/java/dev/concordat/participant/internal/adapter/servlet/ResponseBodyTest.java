@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +28,25 @@ class ResponseBodyTest {
         body.writeTo(sent);
         assertThat(sent.toByteArray()).isEqualTo(content);
         assertThat(body.size()).isEqualTo(size);
+        body.clear();
+    }
+
+    @Test
+    void writesNothingAfterTheLastByte() throws IOException {
+        int size = 2 * ResponseBody.MEMORY_LIMIT;
+        ResponseBody body = new ResponseBody(() -> false);
+        body.write(new byte[size]);
+        ByteArrayOutputStream sent = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                assertThat(size()).isLessThan(size);
+                super.write(bytes, offset, length);
+            }
+        };
+
+        body.writeTo(sent);
+
+        assertThat(sent.size()).isEqualTo(size);
         body.clear();
     }
 }
