@@ -24,6 +24,7 @@ import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycl
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
 import dev.concordat.participant.internal.spring.properties.DeadlockProperties;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
+import dev.concordat.participant.internal.spring.properties.ProcedureProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
@@ -95,7 +96,8 @@ class ParticipantAutoConfiguration {
                 properties.participant().allowAutoCommitWrites(),
                 properties.participant().prepare(),
                 waits,
-                XaNameProperties.isSet(environment));
+                XaNameProperties.isSet(environment),
+                ProcedureProperties.isSet(environment));
     }
 
     @Bean

@@ -9,7 +9,10 @@ import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
+import dev.concordat.verification.support.TcpRelay;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -188,5 +193,39 @@ class InnoDbLockViewsIT {
                 .results()
                 .forEach(grant -> server.execute(grant.group()));
         assertBlockers(views(restricted), waiter, holder.id());
+    }
+
+    @ParameterizedTest
+    @EnumSource(MySqlDriver.class)
+    void proxyWithItsOwnSessionIdsIsLoggedOnceAndNoWaitIsReported(MySqlDriver driver, CapturedOutput output)
+            throws SQLException {
+        session("begin", WRITE);
+        Session waiter = waiter();
+        await().atMost(LIMIT).until(() -> !observe(views, waiter).waits().isEmpty());
+        try (TcpRelay proxy = TcpRelay.to(TcpRelay.loopback(server.port()), connection -> new Renumbering())) {
+            InnoDbLockViews proxied = views(proxy.route(driver.of(database)));
+
+            assertThat(List.of(observe(proxied, waiter), observe(proxied, waiter)))
+                    .containsOnly(Observation.NONE);
+        }
+
+        assertThat(output).containsOnlyOnce("end only at the lock timeout").contains("a proxy gives its connections");
+    }
+
+    /** Changes the session's id in the server's greeting, where it follows the version and its terminating zero. */
+    private static final class Renumbering implements TcpRelay.Hook {
+        private static final int VERSION = 5;
+
+        private boolean greeted;
+
+        @Override
+        public boolean onResponse(byte[] chunk) {
+            if (!greeted) {
+                greeted = true;
+                int id = new String(chunk, StandardCharsets.ISO_8859_1).indexOf(0, VERSION) + 1;
+                chunk[id + Integer.BYTES - 1] = 1;
+            }
+            return true;
+        }
     }
 }

@@ -126,7 +126,8 @@ class DefaultsTest {
     void thirdSetAddsItsSettingsToTheSecond() {
         assertThat(Defaults.SETS.get("2027-3"))
                 .containsAllEntriesOf(Defaults.SETS.get("2027-2"))
-                .hasSize(10);
+                .containsEntry("concordat.participant.abort-on-ignored-rollback", "true")
+                .hasSize(11);
     }
 
     @ParameterizedTest

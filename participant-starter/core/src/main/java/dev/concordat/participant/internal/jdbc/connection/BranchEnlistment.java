@@ -392,7 +392,8 @@ public final class BranchEnlistment {
                         scope.timeLeft(),
                         readOnly,
                         currentSettings.waits(),
-                        currentSettings.paddedXaNames()),
+                        currentSettings.paddedXaNames(),
+                        currentSettings.abortsOnIgnoredRollback()),
                 new BranchTransaction.Location(
                         location.database().resource().branches(), location.tag(), location.isReplica()),
                 slot);

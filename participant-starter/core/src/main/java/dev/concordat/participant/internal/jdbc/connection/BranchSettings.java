@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param prepare when local transactions are prepared, unless the initiator requests a conversation
  * @param waits receives the lock waits of branches, for deadlock detection
  * @param paddedXaNames whether branches in MySQL and MariaDB get padded names
+ * @param abortsOnIgnoredRollback whether a branch is refused if the server has ignored a stored procedure's ROLLBACK
  */
 public record BranchSettings(
         Gid.Owner owner,
@@ -21,4 +22,17 @@ public record BranchSettings(
         boolean allowAutoCommitWrites,
         PrepareMode prepare,
         WaitReporter waits,
-        boolean paddedXaNames) {}
+        boolean paddedXaNames,
+        boolean abortsOnIgnoredRollback) {
+
+    /** Creates settings that only log an ignored ROLLBACK. */
+    public BranchSettings(
+            Gid.Owner owner,
+            Duration lockTimeout,
+            boolean allowAutoCommitWrites,
+            PrepareMode prepare,
+            WaitReporter waits,
+            boolean paddedXaNames) {
+        this(owner, lockTimeout, allowAutoCommitWrites, prepare, waits, paddedXaNames, false);
+    }
+}

@@ -120,7 +120,8 @@ final class BranchTrial implements OpenBranch.VoteContext {
                             BRANCH_TIMEOUT,
                             false,
                             WaitReporter.NONE,
-                            paddedXaNames));
+                            paddedXaNames,
+                            false));
         }
         step = "finish a prepared branch";
         return finish();

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param timeLeft time until the deadline
  * @param readOnly whether the application has declared the local transaction read-only
  * @param paddedXaNames whether branches in MySQL and MariaDB get padded names
+ * @param abortsOnIgnoredRollback whether a branch is refused if the server has ignored a stored procedure's ROLLBACK
  */
 public record BranchStart(
         Gid.Owner owner,
@@ -23,4 +24,5 @@ public record BranchStart(
         Duration timeLeft,
         boolean readOnly,
         WaitReporter waits,
-        boolean paddedXaNames) {}
+        boolean paddedXaNames,
+        boolean abortsOnIgnoredRollback) {}

@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.recovery.Diagnosis;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
-/** Checks that the server and the user's grants allow reading the lock views, and logs once what is missing. Not thread-safe. */
+/** Checks that the server, the user's grants and any proxy allow using the lock views, and logs once what is missing. Not thread-safe. */
 final class LockViewAccess {
 
     private static final Logger LOG = LoggerFactory.getLogger(LockViewAccess.class);
@@ -45,9 +48,11 @@ final class LockViewAccess {
     }
 
     private void check() {
-        List<Diagnosis> found = Stream.concat(
-                        ServerVariables.read(database.jdbc()).lockViewProblem(onAnyVersion).stream(),
-                        missingGrants().stream())
+        List<Diagnosis> found = Stream.of(
+                        ServerVariables.read(database.jdbc()).lockViewProblem(onAnyVersion),
+                        missingGrants(),
+                        renumberedSessions())
+                .flatMap(Optional::stream)
                 .toList();
         if (!found.isEmpty() && !found.equals(problems)) {
             LOG.warn(
@@ -80,6 +85,23 @@ final class LockViewAccess {
                         .map(grant -> "GRANT " + grant + " TO " + account + ";")
                         .collect(Collectors.joining(
                                 " ", "Run ", " and restart the service. PROCESS also shows the SQL of other users."))));
+    }
+
+    /** A branch is found in the views by the id that its driver received at the login. */
+    private Optional<Diagnosis> renumberedSessions() {
+        if (!Boolean.TRUE.equals(database.jdbc().execute(LockViewAccess::isRenumbered))) {
+            return Optional.empty();
+        }
+        return Optional.of(new Diagnosis(
+                "a proxy gives its connections other ids than the server's",
+                "Connect to the server directly, or through a proxy that only forwards TCP connections."));
+    }
+
+    private static boolean isRenumbered(Connection connection) throws SQLException {
+        PhysicalConnection physical = PhysicalConnection.find(connection);
+        // A proxy may respond to a plain SELECT CONNECTION_ID() itself. MariaDB 11.4 returns 0 after a prepared branch.
+        long id = Sql.query(connection, "select 0 + connection_id()", row -> row.next() ? row.getLong(1) : 0);
+        return physical != null && id != 0 && (int) id != (int) physical.id();
     }
 
     private boolean mayRun(String query) {

@@ -30,6 +30,7 @@ final class MySqlBranchStore implements BranchStore {
     private final XaRecover xaRecover;
     private final TableEngines engines;
     private final DetachedBranches detached = new DetachedBranches();
+    private final XaWarnings warnings = new XaWarnings();
     private volatile @Nullable LockWaitWatchdog watchdog;
 
     MySqlBranchStore(MySqlDatabase database) {
@@ -51,7 +52,13 @@ final class MySqlBranchStore implements BranchStore {
     @Override
     public OpenBranch open(BranchStart start) {
         return new XaBranch(
-                start, database, engines, xaRecover, detached, start.session().standby() ? null : watchdog);
+                start,
+                database,
+                engines,
+                xaRecover,
+                detached,
+                warnings,
+                start.session().standby() ? null : watchdog);
     }
 
     /** Any user may finish any prepared transaction. */

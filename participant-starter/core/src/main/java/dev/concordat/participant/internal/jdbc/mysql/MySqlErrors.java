@@ -68,6 +68,11 @@ final class MySqlErrors {
         return of(e) == XA_WRONG_STATE && String.valueOf(e.getMessage()).contains(state);
     }
 
+    /** MariaDB uses the number for another error. */
+    static boolean rejectsTemporaryTable(SQLException e) {
+        return of(e) == XA_TEMPORARY_TABLE && String.valueOf(e.getMessage()).contains("emporary");
+    }
+
     /** Whether an error of the statements that prepare a branch proves that it is not prepared. */
     static boolean provesUnprepared(SQLException e) {
         return REJECTED.contains(of(e)) || hasRolledBack(e) || isTableUnavailable(e);

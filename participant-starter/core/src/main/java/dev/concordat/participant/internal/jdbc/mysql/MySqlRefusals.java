@@ -20,7 +20,23 @@ final class MySqlRefusals {
             "the server has rolled it back, after a deadlock, or after a lock timeout with"
                     + " innodb_rollback_on_timeout=ON. Try again in a new global transaction";
 
+    static final String TEMPORARY_TABLE =
+            "MySQL allows no temporary table in an XA transaction. Use an ordinary table or a WITH query. For Hibernate's"
+                    + " bulk updates and deletes, set spring.jpa.properties.hibernate.query.mutation_strategy to"
+                    + " org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy";
+
+    static final String IGNORED_ROLLBACK =
+            "a stored procedure has run ROLLBACK, which has no effect in an XA transaction. Let the procedure use"
+                    + " SAVEPOINT and ROLLBACK TO SAVEPOINT instead of START TRANSACTION, COMMIT and ROLLBACK";
+
     private MySqlRefusals() {}
+
+    static BranchRefusedException ignoredRollback(BranchKey key, String procedures) {
+        return Guards.refuse(
+                key.transaction(),
+                "branch " + key.branch() + " cannot be prepared: " + IGNORED_ROLLBACK + ". Procedures called: "
+                        + procedures);
+    }
 
     static BranchRefusedException maybeNonTransactional(BranchKey key, List<String> tables, String route) {
         return Guards.refuse(
@@ -75,11 +91,7 @@ final class MySqlRefusals {
                                         + " Run it outside the global transaction";
                     case MySqlErrors.XA_TIMED_OUT -> ROLLED_BACK;
                     case MySqlErrors.MIXED_ENGINES -> "it writes a non-transactional table. " + INNODB;
-                    case MySqlErrors.XA_TEMPORARY_TABLE ->
-                        String.valueOf(e.getMessage()).contains("emporary")
-                                ? "MySQL allows no temporary table in an XA transaction. Use an ordinary table or a WITH query"
-                                : null;
-                    default -> null;
+                    default -> MySqlErrors.rejectsTemporaryTable(e) ? TEMPORARY_TABLE : null;
                 });
     }
 

@@ -44,12 +44,14 @@ final class XaBranch implements OpenBranch {
     private final TableEngines engines;
     private final XaRecover xaRecover;
     private final DetachedBranches detached;
+    private final XaWarnings warnings;
     private final @Nullable LockWaitWatchdog watchdog;
     private final StatementWait statementWait;
     private final long epoch;
     private final boolean mariaDb;
     private final MySqlConversation conversation;
     private final TemporaryTables temporaryTables;
+    private final IgnoredRollbacks ignoredRollbacks;
     private final XaStatements xa;
     private final boolean readOnly;
     private final boolean strict = ScopePolicy.isStrictScope();
@@ -77,6 +79,7 @@ final class XaBranch implements OpenBranch {
             TableEngines engines,
             XaRecover xaRecover,
             DetachedBranches detached,
+            XaWarnings warnings,
             @Nullable LockWaitWatchdog watchdog) {
         this.key = start.key();
         this.start = start;
@@ -85,6 +88,7 @@ final class XaBranch implements OpenBranch {
         this.engines = engines;
         this.xaRecover = xaRecover;
         this.detached = detached;
+        this.warnings = warnings;
         this.watchdog = watchdog;
         // The server enforces the lock timeout. Its session ids are unsigned.
         this.statementWait = new StatementWait(key, Integer.toUnsignedLong((int) driver.id()), Duration.ZERO);
@@ -92,6 +96,7 @@ final class XaBranch implements OpenBranch {
         this.mariaDb = database.isMariaDb();
         this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
         this.temporaryTables = new TemporaryTables(database);
+        this.ignoredRollbacks = new IgnoredRollbacks(driver);
         this.lockTimeoutSeconds = LockTimeouts.seconds(start.lockTimeout());
         this.resetsLockTimeout = mariaDb && lockTimeoutSeconds > 0;
         this.xa = new XaStatements(
@@ -179,6 +184,9 @@ final class XaBranch implements OpenBranch {
         }
         traits.targets().forEach(table -> engines.requireTransactional(key, table));
         temporaryTables.record(sql);
+        if (traits.runsProgram() && !readOnly) {
+            ignoredRollbacks.recordProgram(sql);
+        }
         boolean backslashEscapes = driver.session().backslashEscapes;
         statementWait.setTables(() -> InnoDbLockViews.tablesOf(sql, backslashEscapes));
     }
@@ -196,6 +204,7 @@ final class XaBranch implements OpenBranch {
         used = true;
         // An updatable result set writes without a text.
         likelyReadOnly &= hasText;
+        ignoredRollbacks.beforeStatement();
         statementWait.beforeStatement(statement);
     }
 
@@ -243,6 +252,9 @@ final class XaBranch implements OpenBranch {
         if (start.session().standby()
                 && (driver.isReadOnlyViolation(e) || MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY)) {
             return Refusals.onReplica(key);
+        }
+        if (MySqlErrors.rejectsTemporaryTable(e)) {
+            warnings.onTemporaryTable(key);
         }
         return MySqlRefusals.ofStatement(key, e);
     }
@@ -339,7 +351,15 @@ final class XaBranch implements OpenBranch {
                 throw Refusals.sessionSwitched(key.transaction());
             }
         }
+        ignoredRollbacks.find(connection).ifPresent(this::onIgnoredRollback);
         return used && !readOnly;
+    }
+
+    private void onIgnoredRollback(String procedures) {
+        if (start.abortsOnIgnoredRollback()) {
+            throw MySqlRefusals.ignoredRollback(key, procedures);
+        }
+        warnings.onIgnoredRollback(key, procedures);
     }
 
     /** A rollback, so that nothing can take effect before the decision. It fails if the transaction was ended by other means. */

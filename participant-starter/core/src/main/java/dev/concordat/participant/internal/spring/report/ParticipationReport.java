@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.report;
 
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
+import dev.concordat.participant.internal.spring.properties.ProcedureProperties;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
@@ -37,7 +38,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
         LOG.info(
                 "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
                         + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
-                        + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={}",
+                        + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={},"
+                        + " abortOnIgnoredRollback={}",
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
@@ -53,7 +55,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                         .orElse("warn"),
                 Defaults.isSet(environment, "concordat.participant.mysql-deadlock-detection"),
                 Defaults.isSet(environment, "concordat.outbox.rocketmq"),
-                Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"));
+                Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"),
+                ProcedureProperties.isSet(environment));
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 
