@@ -30,13 +30,14 @@ final class MySqlBranchStore implements BranchStore {
     private final XaRecover xaRecover;
     private final TableEngines engines;
     private final DetachedBranches detached = new DetachedBranches();
-    private final XaWarnings warnings = new XaWarnings();
+    private final XaSchema schema;
     private volatile @Nullable LockWaitWatchdog watchdog;
 
     MySqlBranchStore(MySqlDatabase database) {
         this.database = database;
         this.xaRecover = new XaRecover(database);
         this.engines = new TableEngines(database);
+        this.schema = new XaSchema(database, engines, xaRecover, detached, new XaWarnings());
     }
 
     @Override
@@ -51,14 +52,7 @@ final class MySqlBranchStore implements BranchStore {
     /** The views of the primary do not show a replica's sessions. */
     @Override
     public OpenBranch open(BranchStart start) {
-        return new XaBranch(
-                start,
-                database,
-                engines,
-                xaRecover,
-                detached,
-                warnings,
-                start.session().standby() ? null : watchdog);
+        return new XaBranch(start, schema, start.session().standby() ? null : watchdog);
     }
 
     /** Any user may finish any prepared transaction. */

@@ -1,0 +1,9 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+/** What the branches of one schema share. Each part is thread-safe. */
+record XaSchema(
+        MySqlDatabase database,
+        TableEngines engines,
+        XaRecover xaRecover,
+        DetachedBranches detached,
+        XaWarnings warnings) {}
