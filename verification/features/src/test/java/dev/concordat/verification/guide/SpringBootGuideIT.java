@@ -1,36 +1,32 @@
 package dev.concordat.verification.guide;
 
+import static dev.concordat.verification.guide.Shop.GUIDE;
+import static dev.concordat.verification.guide.Shop.SECRET;
+import static dev.concordat.verification.guide.Shop.available;
+import static dev.concordat.verification.guide.Shop.insertOrders;
+import static dev.concordat.verification.guide.Shop.invoke;
+import static dev.concordat.verification.guide.Shop.jdbc;
+import static dev.concordat.verification.guide.Shop.paid;
+import static dev.concordat.verification.guide.Shop.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.verification.guide.shop.ShopApplication;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.beans.BeanUtils;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.dao.DataIntegrityViolationException;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.web.client.HttpServerErrorException;
 
 /** Compiles the JPA code of the README and the guide, and runs it with the guide's settings. */
@@ -38,42 +34,22 @@ import org.springframework.web.client.HttpServerErrorException;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SpringBootGuideIT {
 
-    private static final Page GUIDE = Page.of("start/spring-boot.md");
     private static final Page README = Page.of("../README.md");
-    private static final String SECRET = "TRANSACTION_SECRET=any-secret-of-32-characters-or-more";
-    private static final String IMPORTS = Stream.of(
-                    "static dev.concordat.verification.guide.shop.Order.Status.PAID",
-                    "dev.concordat.participant.GlobalTransactional",
-                    "dev.concordat.verification.guide.shop.Order",
-                    "dev.concordat.verification.guide.shop.Item",
-                    "dev.concordat.verification.guide.shop.ShopApplication.*",
-                    "java.util.List",
-                    "org.springframework.beans.factory.annotation.Value",
-                    "org.springframework.stereotype.Service",
-                    "org.springframework.transaction.annotation.*",
-                    "org.springframework.web.bind.annotation.*",
-                    "org.springframework.web.client.RestClient")
-            .map(name -> "import " + name + ";")
-            .collect(Collectors.joining());
 
     private final SharedServers servers = SharedServers.shared();
-    private final Path directory;
-    private final URLClassLoader classes;
+    private final Shop shop;
     private final ConfigurableApplicationContext stock;
     private final ConfigurableApplicationContext orders;
 
     SpringBootGuideIT(@TempDir Path directory) throws Exception {
-        this.directory = directory;
+        shop = new Shop(directory);
         String service = GUIDE.blockWith("class Orders");
-        compile("Orders", service.substring(0, service.lastIndexOf('}')) + GUIDE.blockWith("void reserveAll") + "}");
-        compile("Reservations", GUIDE.blockWith("class Reservations"));
-        compile("Mistaken", service.replace("Orders", "Mistaken").replace("@Transactional", ""));
-        Files.writeString(directory.resolve("application.yaml"), GUIDE.blockWith("spring.application.name"));
-        configure(SECRET);
-        classes = new URLClassLoader(
-                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
-        stock = start("Reservations", servers.createDatabase("guide_stock"), "unused");
-        orders = start("Orders", servers.createDatabase("guide_orders"), url(stock));
+        shop.compile(
+                "Orders", service.substring(0, service.lastIndexOf('}')) + GUIDE.blockWith("void reserveAll") + "}");
+        shop.compile("Reservations", GUIDE.blockWith("class Reservations"));
+        shop.compile("Mistaken", service.replace("Orders", "Mistaken").replace("@Transactional", ""));
+        stock = shop.start(servers.createDatabase("guide_stock"), "unused", "Reservations");
+        orders = shop.start(servers.createDatabase("guide_orders"), url(stock), "Orders");
         jdbc(orders).execute("alter table purchase add check (id <> 2 or status <> 'PAID')");
     }
 
@@ -87,7 +63,7 @@ class SpringBootGuideIT {
     void stop() throws IOException {
         orders.close();
         stock.close();
-        classes.close();
+        shop.close();
     }
 
     @Test
@@ -102,7 +78,7 @@ class SpringBootGuideIT {
         call(orders, "pay", 1L);
 
         assertThat(paid(orders)).containsExactly(1L);
-        assertThat(available()).isEqualTo(9);
+        assertThat(available(stock, "item")).isEqualTo(9);
     }
 
     @Test
@@ -110,7 +86,7 @@ class SpringBootGuideIT {
         assertThatThrownBy(() -> call(orders, "pay", 2L)).isInstanceOf(DataIntegrityViolationException.class);
 
         assertThat(paid(orders)).isEmpty();
-        assertThat(available()).isEqualTo(10);
+        assertThat(available(stock, "item")).isEqualTo(10);
     }
 
     @Test
@@ -119,18 +95,18 @@ class SpringBootGuideIT {
         assertThatThrownBy(() -> call(orders, "reserveAll", List.of("book", "unknown")))
                 .isInstanceOf(HttpServerErrorException.class);
 
-        assertThat(available()).isEqualTo(8);
+        assertThat(available(stock, "item")).isEqualTo(8);
     }
 
     @Test
     void serviceDoesNotStartWithoutTheLocalAnnotation() {
-        assertThatThrownBy(() -> start("Mistaken", h2(), url(stock)).close())
+        assertThatThrownBy(() -> shop.start(h2(), url(stock), "Mistaken").close())
                 .hasMessageContaining("Mistaken.pay has no @Transactional");
     }
 
     @Test
     void existingTestsFailOnH2AndInATransaction() throws Exception {
-        try (var test = start("Orders", h2(), url(stock))) {
+        try (var test = shop.start(h2(), url(stock), "Orders")) {
             assertThatThrownBy(() -> call(test, "pay", 1L)).hasStackTraceContaining("embedded in-memory database");
         }
         assertThatThrownBy(() -> payAndRollBack(orders)).isInstanceOf(IllegalTransactionStateException.class);
@@ -138,15 +114,15 @@ class SpringBootGuideIT {
 
     @Test
     void oneLineKeepsExistingTestsPassing() throws Exception {
-        configure(GUIDE.file("src/test/resources/config/application.properties"));
-        try (var test = start("Orders", h2(), url(stock))) {
+        shop.configure(GUIDE.file("src/test/resources/config/application.properties"));
+        try (var test = shop.start(h2(), url(stock), "Orders")) {
             insertOrders(test);
             payAndRollBack(test);
             call(test, "pay", 2L);
 
             assertThat(paid(test)).containsExactly(2L);
         } finally {
-            configure(SECRET);
+            shop.configure(SECRET);
         }
     }
 
@@ -159,67 +135,11 @@ class SpringBootGuideIT {
         });
     }
 
-    private void configure(String properties) throws IOException {
-        Files.writeString(
-                Files.createDirectories(directory.resolve("config")).resolve("application.properties"), properties);
-    }
-
-    private void compile(String name, String code) throws IOException {
-        Examples.compile(
-                Files.writeString(directory.resolve(name + ".java"), "package shop;" + IMPORTS + code), directory);
-    }
-
-    private ConfigurableApplicationContext start(String bean, Database database, String stockUrl)
-            throws ClassNotFoundException {
-        return new SpringApplicationBuilder(ShopApplication.class, classes.loadClass("shop." + bean))
-                .resourceLoader(new DefaultResourceLoader(classes))
-                .run(
-                        "--spring.application.name=" + database.name().replace('_', '-'),
-                        "--server.address=127.0.0.1",
-                        "--server.port=0",
-                        "--stock.url=" + stockUrl,
-                        "--spring.jpa.hibernate.ddl-auto=update",
-                        "--spring.datasource.url=" + database.url(),
-                        "--spring.datasource.username=" + database.user(),
-                        "--spring.datasource.password=" + database.password(),
-                        "--concordat.propagation.hosts=127.0.0.1",
-                        "--concordat.await-completion=1m",
-                        "--concordat.coordinator.urls=" + servers.coordinator());
-    }
-
     private static Database h2() {
         return new Database("guide_test", "jdbc:h2:mem:" + UUID.randomUUID(), "sa", "");
     }
 
-    private static String url(ConfigurableApplicationContext service) {
-        return "http://127.0.0.1:" + service.getEnvironment().getRequiredProperty("local.server.port");
-    }
-
-    private static void call(ConfigurableApplicationContext service, String name, Object argument) {
-        Object bean = service.getBean("orders");
-        ReflectionUtils.invokeMethod(
-                Objects.requireNonNull(BeanUtils.findMethodWithMinimalParameters(bean.getClass(), name)),
-                bean,
-                argument);
-    }
-
-    private static JdbcTemplate jdbc(ConfigurableApplicationContext service) {
-        return service.getBean(JdbcTemplate.class);
-    }
-
-    private static void insertOrders(ConfigurableApplicationContext service) {
-        jdbc(service)
-                .execute(
-                        "delete from purchase; insert into purchase (id, item, status) values (1, 'book', 'NEW'), (2, 'book', 'NEW')");
-    }
-
-    private static List<Long> paid(ConfigurableApplicationContext service) {
-        return jdbc(service).query("select id from purchase where status = 'PAID'", (row, number) -> row.getLong(1));
-    }
-
-    /** Locks the row, and so waits for the outcome of its last writer. */
-    private int available() {
-        return Objects.requireNonNull(
-                jdbc(stock).queryForObject("select available from item for update", Integer.class));
+    private static void call(ConfigurableApplicationContext service, String method, Object argument) {
+        invoke(service.getBean("orders"), method, argument);
     }
 }
