@@ -37,7 +37,6 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
             new Case("orders-1ms", "New-Order, one caller, 1 ms", POSTGRESQL, Kind.DELAYED_RATE, SINGLE_ORDERS),
             rate("transfer", "transfer", POSTGRESQL, TRANSFER),
             rate("waiting", "waiting method", POSTGRESQL, waiting(Flow.REMOTE)),
-            rate("waiting-early", "waiting method, early prepare", POSTGRESQL, waiting(Flow.EARLY_PREPARE)),
             rate("waiting-default-pools", "waiting method, pools of 10", DEFAULT_POOLS, waiting(Flow.REMOTE)),
             rate("mysql-orders", "New-Order, 32 warehouses", MYSQL, ORDERS),
             rate("mysql-orders-hot", "New-Order, one warehouse", MYSQL, HOT_ORDERS),
@@ -46,6 +45,7 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
     private static final List<Case> FURTHER = List.of(
             rate("transfer-one", "transfer, one caller", POSTGRESQL, new Load.Transfer(1, Flow.REMOTE)),
             rate("transfer-early", "transfer, early prepare", POSTGRESQL, new Load.Transfer(MANY, Flow.EARLY_PREPARE)),
+            rate("waiting-early", "waiting method, early prepare", POSTGRESQL, waiting(Flow.EARLY_PREPARE)),
             rate("rest", "transfer, plain REST callers", POSTGRESQL, new Load.Transfer(MANY, Flow.REST)),
             rate("two-instances", "transfer, two instances", deployedAs(Topology.TWO_INSTANCES), TRANSFER),
             rate("three-nodes", "transfer, three nodes", deployedAs(Topology.THREE_NODES), TRANSFER),
