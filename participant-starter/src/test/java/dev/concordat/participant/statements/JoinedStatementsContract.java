@@ -266,7 +266,8 @@ abstract class JoinedStatementsContract {
         assertThatThrownBy(() -> service.global(
                         GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_RETURN), () -> add(jdbc, "a")))
                 .isInstanceOf(BranchRefusedException.class)
-                .hasMessageContainingAll("@Transactional", "concordat.single-transaction=true");
+                .hasMessageContainingAll("@Transactional", "without prepare = ON_RETURN")
+                .hasMessageNotContaining("single-transaction");
     }
 
     interface Mapper {
@@ -366,6 +367,16 @@ abstract class JoinedStatementsContract {
         calls.commit();
 
         assertThat(service.committed("main")).containsExactly("a+");
+    }
+
+    @Test
+    void updatableResultSetInAFirstCallGetsOnlyTheAdviceThatApplies() {
+        add(service.plain("main"), "a");
+        var calls = service.new Caller(true, PrepareMode.ON_REQUEST);
+
+        assertThatThrownBy(() -> calls.call(this::renameThroughResultSet))
+                .hasMessageContaining("@Transactional")
+                .hasMessageNotContainingAny("single-transaction", "ON_RETURN");
     }
 
     private void renameThroughResultSet() {
