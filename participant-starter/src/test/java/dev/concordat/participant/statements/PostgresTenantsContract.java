@@ -87,6 +87,36 @@ abstract class PostgresTenantsContract extends TenantsContract {
                 .containsOnly("");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void builtInSettingReachesLaterCallsUnlessTheyAreReset(boolean resets, boolean alreadyHeld) throws Exception {
+        usePool(Set.of(), resets);
+        String original = jdbc.queryForObject("show timezone", String.class);
+        if (alreadyHeld) {
+            caller.call(() -> add(jdbc, "a"));
+        }
+        for (String zone : new String[] {"Asia/Tokyo", "America/Lima"}) {
+            caller.call(() -> jdbc.queryForList("select set_config('timezone', ?, false)", zone));
+            caller.call(() -> assertThat(jdbc.queryForObject("show timezone", String.class))
+                    .isEqualTo(resets ? original : zone));
+        }
+        caller.call(() -> add(jdbc, "b"));
+        caller.commit();
+
+        assertThat(service.queryEachSession("show timezone")).containsOnly(original);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"search_path, second", "role, pg_database_owner"})
+    void callThatOnlySetsItsSchemaOrRoleKeepsItFromLaterCalls(String name, String value) throws Exception {
+        usePool(Set.of(), false);
+        caller.call(() -> add(jdbc, "a"));
+        caller.call(() -> jdbc.queryForList("select set_config(?, ?, false)", name, value));
+
+        caller.call(() ->
+                assertThat(jdbc.queryForObject("show " + name, String.class)).isNotEqualTo(value));
+    }
+
     @Test
     void valueThatCannotReachLaterCallsPreventsTheCommit() throws Exception {
         usePool(Set.of(), false);

@@ -186,7 +186,7 @@ final class ConnectionVariables {
         SessionVariables variables = guard.driver().variables();
         Map<String, String> shared = new HashMap<>(values);
         shared.keySet()
-                .removeIf(name -> !variables.isCustom(name)
+                .removeIf(name -> variables.selectsSchemaOrRole(name)
                         || enlistment.declaredSettings().contains(name));
         if (shared.isEmpty() || !connection.getAutoCommit()) {
             return;

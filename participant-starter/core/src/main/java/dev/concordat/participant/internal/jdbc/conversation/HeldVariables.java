@@ -201,7 +201,8 @@ final class HeldVariables {
 
     /** Whether the variable can be hidden from one call and given back to another. */
     private boolean isSwitchable(String name) {
-        return variables().areTransactional() && (variables().isCustom(name) || name.equals(SessionVariables.ROLE));
+        return variables().areTransactional()
+                && (name.equals(SessionVariables.ROLE) || !variables().selectsSchemaOrRole(name));
     }
 
     /** If the application has declared what identifies a tenant, all work in this session has the same one. */

@@ -22,6 +22,11 @@ public interface SessionVariables {
     /** Whether applications define a variable of this name, as they do for their tenant. */
     boolean isCustom(String name);
 
+    /** Whether the variable selects the schema or the role, which need no declaration to identify a tenant. */
+    default boolean selectsSchemaOrRole(String name) {
+        return name.equals(SCHEMA) || name.equals(ROLE);
+    }
+
     /** Whether a rollback undoes a change. Such a product also has no function that reports on the previous statement. */
     boolean areTransactional();
 

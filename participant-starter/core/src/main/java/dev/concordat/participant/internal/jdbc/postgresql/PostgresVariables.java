@@ -59,6 +59,11 @@ record PostgresVariables(PostgresDriver driver) implements SessionVariables {
     }
 
     @Override
+    public boolean selectsSchemaOrRole(String name) {
+        return name.equals(AUTHORIZATION) || SessionVariables.super.selectsSchemaOrRole(name);
+    }
+
+    @Override
     public boolean areTransactional() {
         return true;
     }
