@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.AfterReturningAdvice;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.dao.DuplicateKeyException;
@@ -128,6 +130,48 @@ abstract class TenantsContract {
         service.clear();
 
         assertThat(sessions()).containsExactlyInAnyOrderElementsOf(before);
+    }
+
+    @Test
+    void tenantMayPassThroughABuiltInFunction() throws Exception {
+        use(new DelegatingDataSource(service.dataSource("main")) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                if (service.postgres) {
+                    on(connection)
+                            .queryForList("select set_config('search_path', quote_ident(?), false)", tenant.get());
+                } else {
+                    on(connection).update("SET @tenant = NULLIF(?, '')", tenant.get());
+                }
+                return connection;
+            }
+        });
+
+        caller.call(() -> as(RED, () -> write("a")));
+        caller.call(() -> as(BLUE, () -> write("b")));
+        caller.commit();
+
+        assertThat(service.committed(service.postgres ? RED : "main")).contains(service.postgres ? "a" : "a" + RED);
+        assertThat(service.committed(service.postgres ? BLUE : "main")).contains(service.postgres ? "b" : "b" + BLUE);
+    }
+
+    /** The class of such a proxy is in the pool's package. A schema needs no declaration. */
+    @ParameterizedTest
+    @EnumSource(names = {"SET", "SCHEMA", "JDBC"})
+    void eachCallRunsAsTheTenantThatAnAspectChooses(Way way) throws Exception {
+        boolean bySchema = way != Way.SET;
+        use(new EnlistingDataSource(
+                advise(way), declaring(bySchema ? Set.of() : Set.of("app.tenant", "@tenant"), true)));
+        // InnoDB locks the gaps around equal keys that earlier cases have deleted.
+        service.plain("main").execute("truncate table item");
+
+        caller.call(() -> as(RED, () -> write("a")));
+        caller.call(() -> as(BLUE, () -> write("b")));
+        caller.commit();
+
+        assertThat(service.committed(bySchema ? RED : "main")).contains(bySchema ? "a" : "a" + RED);
+        assertThat(service.committed(bySchema ? BLUE : "main")).contains(bySchema ? "b" : "b" + BLUE);
     }
 
     /** Two connections for each of them would be the whole pool. */
@@ -331,6 +375,18 @@ abstract class TenantsContract {
                         () -> service.bean(OutsideWrites.class),
                         IndependentPackagesProperties.read(new StandardEnvironment()))
                 .declareSettings(names, resetsBetweenCalls);
+    }
+
+    /** Returns the main pool behind an aspect that chooses the tenant. */
+    DataSource advise(Way way) {
+        ProxyFactory proxy = new ProxyFactory(service.mainPool);
+        proxy.setProxyTargetClass(true);
+        proxy.addAdvice((AfterReturningAdvice) (result, method, arguments, target) -> {
+            if (result instanceof Connection connection) {
+                choose(way, connection, tenant.get());
+            }
+        });
+        return (DataSource) proxy.getProxy();
     }
 
     DataSource wrap(Way way, DataSource pool) {

@@ -30,6 +30,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
     private final BranchEnlistment enlistment;
     private final @Nullable String name;
     private final boolean plainPool;
+    private final boolean advised;
     private final PoolProfiles profiles = new PoolProfiles();
     private final @Nullable DirectPool directPool;
 
@@ -49,12 +50,16 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         this.enlistment = enlistment;
         PoolInternals.requireSupportedVersions();
         this.plainPool = PoolInternals.isPlainPool(target);
+        this.advised = PoolInternals.isAdvised(target);
         this.directPool = PoolInternals.isDirectPool(target) ? new DirectPool() : null;
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        return borrow(super::getConnection, plainPool ? profiles : null, directPool);
+        // A declared setting may be set where the starter cannot see it, even in a pool's own hook.
+        boolean profilesAreAlike =
+                directPool != null && enlistment.declaredSettings().isEmpty();
+        return borrow(super::getConnection, profilesAreAlike ? profiles : null, directPool);
     }
 
     @Override
@@ -77,7 +82,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         try {
             Map<String, String> variables =
                     BranchScope.current().map(leftVariables::get).orElse(Map.of());
-            DirectPool.Join join = direct == null || !variables.isEmpty()
+            DirectPool.Join join = direct == null || poolProfiles == null || !variables.isEmpty()
                     ? null
                     : BranchScope.current()
                             .flatMap(scope -> direct.findJoin(scope.transaction()))
@@ -186,7 +191,9 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
             if (direct != null) {
                 direct.onBorrow(connection, enlistment);
             }
-            if (plainPool && !connection.getAutoCommit() && needsOwnTransaction()) {
+            boolean mayHaveLocalTenant =
+                    advised && !enlistment.declaredSettings().isEmpty();
+            if (plainPool && !mayHaveLocalTenant && !connection.getAutoCommit() && needsOwnTransaction()) {
                 DriverView.State state = enlistment.driver(connection).state();
                 if (state == DriverView.State.OPEN || state == DriverView.State.FAILED) {
                     BorrowedConnection.cleanUp(

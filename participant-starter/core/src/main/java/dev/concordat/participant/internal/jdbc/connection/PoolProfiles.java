@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /**
  * Saves the query for a session's profile at each later statement of a conversation. No wrapper can route or change the
- * connections of a plain pool unobserved, so those with the same state have the same profile. Thread-safe.
+ * connections of a direct pool unobserved, so those with the same state have the same profile. Thread-safe.
  */
 final class PoolProfiles {
 

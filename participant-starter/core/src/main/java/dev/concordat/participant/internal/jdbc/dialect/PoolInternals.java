@@ -58,14 +58,19 @@ public final class PoolInternals {
         }
     }
 
-    /** Whether a supported pool or logging proxy implements {@code getConnection()}, rather than application code. */
+    /** Whether a supported pool or logging proxy implements {@code getConnection()}, possibly behind an {@linkplain #isAdvised aspect}. */
     public static boolean isPlainPool(DataSource dataSource) {
         return isImplementedIn(PLAIN_PACKAGES, dataSource);
     }
 
-    /** Whether it is a plain pool whose connections all lead to one database. A logging proxy may hide a router. */
+    /** Whether it is a generated subclass, such as Spring AOP's, which runs other code than that of its package. */
+    public static boolean isAdvised(DataSource dataSource) {
+        return TransparentProxy.implementationOf(dataSource) != ClassUtils.getUserClass(dataSource);
+    }
+
+    /** Whether it is a plain pool whose connections are all alike. A proxy may choose a tenant, or hide a router. */
     public static boolean isDirectPool(DataSource dataSource) {
-        return isPlainPool(dataSource) && !isImplementedIn(MAY_ROUTE, dataSource);
+        return isPlainPool(dataSource) && !isAdvised(dataSource) && !isImplementedIn(MAY_ROUTE, dataSource);
     }
 
     /** Whether Spring or pgjdbc implements {@code getConnection()}. */

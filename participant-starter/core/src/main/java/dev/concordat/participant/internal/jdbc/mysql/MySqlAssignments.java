@@ -19,10 +19,14 @@ final class MySqlAssignments {
     private static final Pattern UNREPEATABLE = Pattern.compile(
             "autocommit|(?:transaction|tx|gtid|rand)_\\w+|password|timestamp|identity|(?:last_)?insert_id|sql_log_bin");
 
+    /** Built-in functions whose result depends only on their arguments. */
+    private static final String PURE =
+            "cast|coalesce|concat|concat_ws|convert|ifnull|lower|nullif|replace|trim|unhex|upper|uuid_to_bin";
+
     /** A user variable, a subquery, a sequence, or a function that may depend on the session or write. */
     private static final Pattern DEPENDENT = Pattern.compile(
             "(?<!@)@(?!@)|\\b(?:select|table|value|nextval|currval)\\b|@@[\\w.]*(?:_count|insert_id|identity)"
-                    + "|(?<![\\w$])(?!(?:cast|concat|replace|unhex|uuid_to_bin)\\()[^\\s(,]+\\s*\\(");
+                    + "|(?<![\\w$])(?!(?:" + PURE + ")\\()[^\\s(,]+\\s*\\(");
 
     private MySqlAssignments() {}
 

@@ -21,8 +21,14 @@ final class PostgresAssignments {
             Pattern.compile("(?!(?:(?:default_)?transaction\\w*|characteristics|constraints|names|seed|xml)$)[\\w.$]+");
 
     private static final Pattern CALL = Pattern.compile("\\bset_config\\s*\\(\\s*(''(?=\\s*(?:::\\w+\\s*)?,))?");
-    private static final String VALUE =
-            "\\s*(?:''|\\?|null|\\d+|cast\\s*\\(\\s*\\?\\s+as\\s+\\w+\\s*\\))(?:\\s*::\\s*\\w+)*\\s*";
+    private static final String OPERAND = "\\s*+(?:''|\\?|null|\\d+)(?:\\s*::\\s*\\w+)*+\\s*+";
+    private static final String VALUE = OPERAND + "(?:\\|\\|" + OPERAND + ")*+";
+
+    /** A cast, or a call of a built-in function whose result depends only on its arguments. */
+    private static final Pattern PURE_CALL = Pattern.compile("(?<![\\w.$\"])(?:pg_catalog\\.)?"
+            + "(?:cast|coalesce|concat|concat_ws|format|lower|nullif|quote_ident|quote_literal|replace|trim|upper)\\s*\\("
+            + VALUE + "(?:," + VALUE + ")*+(?:as\\s+\\w+\\s*)?\\)");
+
     private static final Pattern ONLY_CALLS = Pattern.compile("select(?:\\s*(?:pg_catalog\\.)?set_config\\s*\\(" + VALUE
             + "," + VALUE + ",\\s*false\\s*\\)(?:\\s*as\\s+\\w+)?\\s*,?)+");
     private static final Pattern LOCAL = Pattern.compile(",\\s*true\\s*$");
@@ -53,12 +59,18 @@ final class PostgresAssignments {
         String code = statement.code();
         boolean local = LOCAL.matcher(code.substring(call.end(), endOfArguments(code, call.end())))
                 .find();
-        boolean standalone = ONLY_CALLS.matcher(code).matches();
+        boolean standalone = ONLY_CALLS.matcher(withoutPureCalls(code)).matches();
         int literal = StringUtils.countOccurrencesOf(code.substring(0, call.start()), "''");
         if (call.group(1) == null || literal >= statement.literals().size()) {
             return new VariableChange(Set.of(), Set.of(), false, !local, standalone);
         }
         return change(statement.literals().get(literal), local, standalone);
+    }
+
+    /** Replaces each {@link #PURE_CALL} with a parameter, innermost first. */
+    private static String withoutPureCalls(String code) {
+        String reduced = PURE_CALL.matcher(code).replaceAll("?");
+        return reduced.equals(code) ? code : withoutPureCalls(reduced);
     }
 
     private static int endOfArguments(String code, int start) {

@@ -15,6 +15,8 @@ class MySqlAssignmentsTest {
             set role a                                                           | [role]                         | standalone
             SET @Tenant := ?, @@session.time_zone = 'a,b'                        | [@tenant, time_zone]           | standalone
             set session sql_mode = concat(@@sql_mode, ',a')                      | [sql_mode]                     | standalone
+            SET @tenant = NULLIF(lower(?), '')                                   | [@tenant]                      | standalone
+            set @n = nullif(f(?), '')                                            | [@n]                           | joins
             set @n = row_count()                                                 | [@n]                           | joins
             set @n = concat(a.concat(1))                                         | [@n]                           | joins
             set @n = @n + 1                                                      | [@n]                           | joins

@@ -16,6 +16,13 @@ class PostgresAssignmentsTest {
             set session authorization a                                          | [role, session_authorization]  | standalone
             discard all                                                          | [role, search_path]            | standalone
             select set_config('a.b', '', false), set_config('a.c', ?, false)     | [a.b, a.c]                     | standalone
+            select set_config('search_path', quote_ident(?), false)              | [search_path]                  | standalone
+            select set_config('a.b', nullif(lower(cast(? as text)), ''), false)  | [a.b]                          | standalone
+            ~select set_config('a.b', quote_ident(?) || ', b', false)~           | [a.b]                          | standalone
+            select set_config('a.b', a.lower(?), false)                          | [a.b]                          | joins
+            select set_config('a.b', my_lower(?), false)                         | [a.b]                          | joins
+            select set_config('a.b', lower(f(?)), false)                         | [a.b]                          | joins
+            select set_config('a.b', lower(current_user), false)                 | [a.b]                          | joins
             select set_config('a.b', f(1, true), false)                          | [a.b]                          | joins
             select set_config('a.b', ?, false) from t                            | [a.b]                          | joins
             set a.b = 1; delete from t                                           | [a.b]                          | joins
