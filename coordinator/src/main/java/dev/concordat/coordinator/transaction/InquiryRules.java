@@ -5,6 +5,8 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.OutcomeMarker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +53,16 @@ final class InquiryRules {
         if (!(transaction instanceof Decided decided) || mustWait(decided, listed)) {
             return Outcome.PENDING;
         }
-        return listed.orderAfter(decided.decision()) == Decision.COMMIT ? Outcome.COMMIT : Outcome.ABORT;
+        boolean commits = listed.orderAfter(decided.decision()) == Decision.COMMIT && !hasNothingToCommit(listed);
+        return commits ? Outcome.COMMIT : Outcome.ABORT;
+    }
+
+    /**
+     * Whether the initiator has accepted an execution that only read. Work that is in doubt under its id is then that of a
+     * duplicate, whose response was discarded. An outcome marker is listed as read-only too, and exists to receive the commit.
+     */
+    private static boolean hasNothingToCommit(Branch branch) {
+        return branch.vote() == Vote.READ_ONLY && !OutcomeMarker.isMarker(branch.id());
     }
 
     /** Whether the branch is a step that waits for its turn or for an operator, which no inquiry may bypass (R15). */

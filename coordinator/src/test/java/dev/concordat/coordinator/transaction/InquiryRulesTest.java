@@ -8,6 +8,7 @@ import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.inquireExpired;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.AbortReason;
@@ -16,6 +17,7 @@ import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -101,6 +103,23 @@ class InquiryRulesTest {
                     .isEqualTo(Outcome.COMMIT);
             assertThat(replica.state().outcomeOf(ID, ONE, new ParticipantName("ledger")))
                     .isEqualTo(Outcome.ABORT);
+        }
+
+        @Test
+        void returnsAbortForAWritingDuplicateOfAReadOnlyBranch() {
+            TestReplica replica = TestReplica.after(commit(readOnly("1"), prepared("2")));
+
+            assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.ABORT);
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
+        }
+
+        @Test
+        void returnsCommitForAnOutcomeMarkerAlthoughItIsListedAsReadOnly() {
+            BranchId marker = new BranchId("1.00k3f");
+            BranchSpec listed = new BranchSpec(marker, new ParticipantName("bank-1"), null, Vote.READ_ONLY);
+            TestReplica replica = TestReplica.after(commit(listed, prepared("2")));
+
+            assertThat(replica.state().outcomeOf(ID, marker, null)).isEqualTo(Outcome.COMMIT);
         }
 
         @Test

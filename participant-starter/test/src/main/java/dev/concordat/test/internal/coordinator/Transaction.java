@@ -10,6 +10,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.CallCount;
+import dev.concordat.protocol.internal.OutcomeMarker;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -252,7 +253,7 @@ final class Transaction {
         return decision != null && branch.isStep() && branch.order(decision) == Decision.ABORT;
     }
 
-    /** Returns the outcome of a branch. A branch that a commit does not list is aborted. */
+    /** Returns the outcome of a branch. A branch that a commit omits, or lists as read-only, has no work to commit. */
     synchronized Outcome outcome(String branch, @Nullable String participant) {
         if (decision == null) {
             return Outcome.PENDING;
@@ -267,6 +268,7 @@ final class Transaction {
         return decision == Decision.COMMIT
                         && listed != null
                         && listed.vote() != null
+                        && (listed.vote() != Vote.READ_ONLY || OutcomeMarker.isMarker(new BranchId(branch)))
                         && (participant == null || participant.equals(listed.participant()))
                 ? Outcome.COMMIT
                 : Outcome.ABORT;

@@ -11,6 +11,7 @@ import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.OutcomeMarker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.branch.RegisteredBranch.Vo
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.OutcomeMarker;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.transaction.branch;
+package dev.concordat.protocol.internal;
 
 import dev.concordat.protocol.BranchId;
 
