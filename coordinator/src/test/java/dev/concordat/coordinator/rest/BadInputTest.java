@@ -146,7 +146,6 @@ class BadInputTest {
             "{",
             "}",
             "[]",
-            "null",
             "1",
             "\"x\"",
             "true",
@@ -164,7 +163,7 @@ class BadInputTest {
         for (String path : List.of(TRANSACTIONS, COMMIT, ABORT)) {
             invalid(rows, "POST", path, broken);
         }
-        invalid(rows, "POST", ENLIST, "{}", "[]", "");
+        invalid(rows, "POST", ENLIST, "{}", "[]", "", "null");
         invalid(rows, "POST", OUTCOMES, "{}", "[]", "");
         invalid(rows, "PUT", LEASE, "{}", "[]", "");
     }

@@ -163,6 +163,16 @@ class TicketApiTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"null", " null\r\n"})
+    void jsonNullCountsAsNoBody(String body) throws IOException {
+        String rest = "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+
+        assertThat(postRaw("/v1/transactions", rest).status()).isEqualTo(201);
+        assertThat(postRaw(path("/abort"), rest).status()).isEqualTo(200);
+        assertThat(postRaw(path("/commit"), rest).status()).isEqualTo(409);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"\"", "%22", "'"})
     void idInQuotesIsRejectedWithTheCause(String quote) throws IOException {
         RawHttp.Response response =

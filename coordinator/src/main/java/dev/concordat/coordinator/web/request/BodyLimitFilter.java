@@ -11,6 +11,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
@@ -23,6 +24,9 @@ import org.springframework.web.filter.OncePerRequestFilter;
 @Component
 @Order(FilterOrder.BODY_LIMIT)
 final class BodyLimitFilter extends OncePerRequestFilter {
+
+    /** Leaves room for whitespace around the word. */
+    private static final int MAX_NULL_BYTES = 16;
 
     private final ProblemWriter writer;
 
@@ -44,7 +48,19 @@ final class BodyLimitFilter extends OncePerRequestFilter {
             refuse(limit, request, response);
             return;
         }
-        chain.doFilter(new BufferedRequest(body.length == 0 ? EmptyBodyRequest.of(request) : request, body), response);
+        boolean empty = body.length == 0 || isJsonNull(request, body);
+        chain.doFilter(
+                empty
+                        ? new BufferedRequest(EmptyBodyRequest.of(request), new byte[0])
+                        : new BufferedRequest(request, body),
+                response);
+    }
+
+    /** Clients that serialize an absent body, as in {@code axios.post(url, null)}, send {@code null}. */
+    private static boolean isJsonNull(HttpServletRequest request, byte[] body) {
+        return body.length <= MAX_NULL_BYTES
+                && request.getServletPath().startsWith("/v1/")
+                && new String(body, StandardCharsets.UTF_8).strip().equals("null");
     }
 
     /** An abort gets the larger limit too, because its reason can be a whole stack trace. */
