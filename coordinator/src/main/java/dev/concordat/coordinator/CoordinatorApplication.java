@@ -5,6 +5,7 @@ import dev.concordat.coordinator.log.FatalErrorHandler;
 import dev.concordat.coordinator.log.ProcessHalt;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -72,6 +73,10 @@ public class CoordinatorApplication {
             System.err.println(errorMessage(nonOptions));
             System.exit(EXIT_START_FAILED);
         }
+        unsupportedSystem(System.getProperty("os.name", "")).ifPresent(message -> {
+            System.err.println(message);
+            System.exit(EXIT_START_FAILED);
+        });
         CompilerDirectives.install();
         // Spring Boot's background preinitializer would create objects that are not needed.
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
@@ -87,6 +92,16 @@ public class CoordinatorApplication {
             // Already reported on stderr. Exit, so that the threads of an opened log do not keep the process alive.
             System.exit(EXIT_START_FAILED);
         }
+    }
+
+    /** Returns why a node cannot run on this operating system, if it cannot. The commands run everywhere. */
+    static Optional<String> unsupportedSystem(String name) {
+        return name.startsWith("Windows")
+                ? Optional.of(
+                        "Concordat could not start. A coordinator does not run on Windows, where Java cannot sync a"
+                                + " directory to disk, so a crash could lose decisions. Run it in WSL 2, or as a container with"
+                                + " docker-compose.dev.yml. Your services can stay on Windows.")
+                : Optional.empty();
     }
 
     /**

@@ -43,4 +43,12 @@ class CoordinatorApplicationTest {
         assertThat(CoordinatorApplication.errorMessage(List.of("password=hunter2")))
                 .doesNotContain("hunter2");
     }
+
+    @Test
+    void nodeOnWindowsNamesTheAlternatives() {
+        assertThat(CoordinatorApplication.unsupportedSystem("Windows 11").orElseThrow())
+                .contains("WSL 2", "container");
+        assertThat(CoordinatorApplication.unsupportedSystem("Linux")).isEmpty();
+        assertThat(CoordinatorApplication.unsupportedSystem("Mac OS X")).isEmpty();
+    }
 }
