@@ -17,6 +17,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -260,6 +261,48 @@ class InfrastructureIT {
         assertThat(app.prepared()).hasSize(1);
         assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
                 .endsWith("/commit"));
+    }
+
+    /** Spring Batch repeats a chunk item by item to find the one to skip. */
+    @ParameterizedTest
+    @CsvSource({"true,1 2 4", "false,1 2 1 2 4"})
+    void idempotencyKeyCommitsEachItemOfARepeatedChunkOnce(boolean withKey, String committed) throws Exception {
+        JobRepository jobs = jobRepository();
+        String name = "skipping-" + withKey;
+        JobParameters none = new JobParameters();
+        JobExecution execution =
+                jobs.createJobExecution(jobs.createJobInstance(name, none), none, new ExecutionContext());
+        GlobalTransactionOptions perItem =
+                GlobalTransactionOptions.DEFAULTS.withName(name).withPropagation(Propagation.REQUIRES_NEW);
+        List<String> written = new ArrayList<>();
+
+        new JobBuilder(name, jobs)
+                .start(new StepBuilder("step", jobs)
+                        .<String, String>chunk(4)
+                        .transactionManager(manager)
+                        .reader(new ListItemReader<>(List.of("1", "2", "3", "4")))
+                        .writer(items -> items.forEach(item -> {
+                            writeItem(withKey ? perItem.withIdempotencyKey(item) : perItem, item);
+                            app.commitPrepared().forEach(note -> written.add(item));
+                        }))
+                        .faultTolerant()
+                        .skip(IllegalArgumentException.class)
+                        .build())
+                .build()
+                .execute(execution);
+
+        assertThat(execution.getStatus()).isEqualTo(BatchStatus.COMPLETED);
+        assertThat(String.join(" ", written)).isEqualTo(committed);
+    }
+
+    private void writeItem(GlobalTransactionOptions options, String item) {
+        app.bean(GlobalTransactionTemplate.class).execute(options, transaction -> {
+            notes.write(item + " " + requireNonNull(transaction).id());
+            if (item.equals("3")) {
+                throw new IllegalArgumentException("invalid item");
+            }
+            return item;
+        });
     }
 
     @Test
