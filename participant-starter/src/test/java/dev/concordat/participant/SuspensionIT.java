@@ -12,6 +12,8 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -132,6 +135,25 @@ class SuspensionIT {
 
         assertThat(app.notes()).isEmpty();
         assertThat(app.prepared()).hasSize(1);
+    }
+
+    /** Follows the advice of the messages about work that cannot join. */
+    @Test
+    void notSupportedMethodOptsOutInsideALocalTransaction() {
+        Executor executor = app.bean(ThreadPoolTaskExecutor.class);
+
+        assertThatThrownBy(() -> journeys.runInBoth(() -> {
+                    notes.write("trip");
+                    journeys.runWithoutTransaction(() -> {
+                        notes.write("own thread");
+                        CompletableFuture.runAsync(() -> notes.write("task"), executor)
+                                .join();
+                    });
+                    throw new IllegalStateException("no");
+                }))
+                .hasMessage("no");
+
+        assertThat(app.notes()).containsExactly("own thread", "task");
     }
 
     @Test

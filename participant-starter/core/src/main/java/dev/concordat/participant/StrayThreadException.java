@@ -23,7 +23,7 @@ public class StrayThreadException extends BranchRefusedException {
                         + "' was started in the transaction but has no transaction context, so its writes at "
                         + callSite
                         + " could not be rolled back. Use GlobalTransactionContext.wrap(...) or an executor bean."
-                        + " GlobalTransactionContext.outside(...) gives up atomicity for that work: its writes stay when the"
+                        + " Wrapping the task in GlobalTransactionContext.outside(...) gives up atomicity: its writes stay when the"
                         + " transaction aborts",
                 null);
     }

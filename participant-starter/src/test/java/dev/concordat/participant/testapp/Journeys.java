@@ -35,6 +35,11 @@ public class Journeys {
         work.run();
     }
 
+    @GlobalTransactional(propagation = Propagation.NOT_SUPPORTED)
+    public void runWithoutTransaction(Runnable work) {
+        work.run();
+    }
+
     @GlobalTransactional(timeout = "1ms")
     public void runHurried(Work work) throws Exception {
         work.run();

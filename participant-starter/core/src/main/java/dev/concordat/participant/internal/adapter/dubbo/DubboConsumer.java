@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.dubbo;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
@@ -96,7 +97,7 @@ final class DubboConsumer {
     /** Records a refusal, and returns the exception to throw. */
     static BranchRefusedException refuse(BranchScope scope, DubboTarget target, String reason) {
         String message = "the Dubbo method " + target + " is not called, because " + reason
-                + ". To give up atomicity, call it in GlobalTransactionContext.outside(...), or add its interface to"
+                + ". To give up atomicity, call it in " + OptOut.METHOD + ", or add its interface to"
                 + " concordat.propagation.excluded-hosts";
         if (scope.snapshot().isPresent()) {
             return SnapshotGuard.reject(scope, message);

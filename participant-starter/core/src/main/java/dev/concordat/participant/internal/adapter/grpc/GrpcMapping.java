@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.grpc;
 
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.transaction.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
@@ -33,7 +34,7 @@ public final class GrpcMapping {
 
     /** Explains why a streaming call is rejected. */
     public static final String STREAMS_ARE_READ_ONLY = "streaming gRPC calls are read-only during a global transaction."
-            + " Write with unary calls, or give up atomicity with GlobalTransactionContext.outside(...) at the caller";
+            + " Write with unary calls, or give up atomicity by calling from " + OptOut.METHOD;
 
     private GrpcMapping() {}
 

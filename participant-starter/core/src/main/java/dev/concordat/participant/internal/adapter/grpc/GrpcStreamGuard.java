@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.grpc;
 
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
@@ -85,7 +86,7 @@ final class GrpcStreamGuard<Q, R> extends SimpleForwardingClientCall<Q, R> {
         if (calls.isStrict() || (marked == null ? calls.servers().hasParticipated(address) : marked)) {
             String detail = "the stream " + CallTarget.of(address) + " was opened outside this global transaction, so"
                     + " its writes could not be rolled back. Write with unary calls, open a stream that only reads in"
-                    + " the transaction, or give up atomicity by sending in GlobalTransactionContext.outside(...)";
+                    + " the transaction, or give up atomicity by sending in " + OptOut.METHOD;
             throw CallOpener.reject(scope, AbortCode.STREAMING_CALL, detail);
         }
         calls.servers().warnStreamOpenedOutside(address);

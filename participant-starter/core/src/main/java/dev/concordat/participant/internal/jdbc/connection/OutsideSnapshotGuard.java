@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.detection.Callers;
 import dev.concordat.participant.internal.jdbc.dialect.PoolMember;
 import dev.concordat.participant.internal.support.LibraryMember;
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.support.TransparentProxy;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.UndeclaredExceptions;
@@ -99,7 +100,7 @@ public final class OutsideSnapshotGuard {
                     read.get(),
                     description
                             + ", so it would return data from outside the snapshot. Let it participate, which a pool"
-                            + " that may only read can do too, or query it in GlobalTransactionContext.outside(...)");
+                            + " that may only read can do too, or query it in " + OptOut.METHOD);
         }
         return result;
     }

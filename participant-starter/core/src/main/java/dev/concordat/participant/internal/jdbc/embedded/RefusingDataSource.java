@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.embedded;
 
 import dev.concordat.participant.internal.support.Closing;
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -118,8 +119,8 @@ public final class RefusingDataSource extends DelegatingDataSource implements Cl
                 if (isQuery && scope.snapshot().isPresent()) {
                     throw SnapshotGuard.reject(
                             scope,
-                            "the DataSource '" + name + "' is " + kind + ", which has no snapshots."
-                                    + " Query it in GlobalTransactionContext.outside(...)");
+                            "the DataSource '" + name + "' is " + kind + ", which has no snapshots." + " Query it in "
+                                    + OptOut.METHOD);
                 }
                 if (isQuery) {
                     return;

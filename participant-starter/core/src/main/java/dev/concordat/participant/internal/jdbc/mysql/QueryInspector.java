@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql.Violation;
 import dev.concordat.participant.internal.jdbc.mysql.SqlReferences.Name;
+import dev.concordat.participant.internal.support.OptOut;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ import java.util.Set;
  */
 final class QueryInspector {
 
-    private static final String OUTSIDE = ", or run the query in GlobalTransactionContext.outside(...)";
+    private static final String OUTSIDE = ", or run the query in " + OptOut.METHOD;
     private static final Set<String> ACCOUNT_FUNCTIONS =
             Set.of("user", "session_user", "system_user", "current_user", "current_role");
     private static final Set<String> TABLE_TYPES = Set.of("BASE TABLE", "SYSTEM VERSIONED");

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql.Violation;
+import dev.concordat.participant.internal.support.OptOut;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -72,6 +73,6 @@ final class ChangedRelations {
                 kind == null
                         ? Violation.changed("table " + rows.getString(1))
                         : Violation.unversioned("'" + rows.getString(1) + "' is " + kind
-                                + ", which no snapshot covers. Query it in GlobalTransactionContext.outside(...)"));
+                                + ", which no snapshot covers. Query it in " + OptOut.METHOD));
     }
 }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.support.WarnOnce;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -47,7 +48,7 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
             throw new IllegalTransactionStateException("concordat.strict=true rejects " + name
                     + ", because it would change a cache before the global transaction is decided. Set"
                     + " concordat.single-transaction=true at the initiator, change the cache in a"
-                    + " @TransactionalEventListener, or opt out with GlobalTransactionContext.outside(...)");
+                    + " @TransactionalEventListener, or call it from " + OptOut.METHOD);
         }
         if (scope != null && logged.tryAcquire(method)) {
             LOG.warn(

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
@@ -63,8 +64,8 @@ public final class MissedWork {
 
     void recordAbandonedTask(String site) {
         String detail = "a task wrote, but its future was cancelled, timed out or was not awaited: " + site
-                + ". Wait for its result before the method returns, or give up atomicity for that work with"
-                + " GlobalTransactionContext.outside(...)";
+                + ". Wait for its result before the method returns, or give up atomicity by starting the task in "
+                + OptOut.METHOD;
         record(
                 rules.requiresTaskResults(),
                 new AbortCause(AbortCode.UNFINISHED_WORK, detail),

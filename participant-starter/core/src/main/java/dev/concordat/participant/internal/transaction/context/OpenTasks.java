@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -158,7 +159,8 @@ public final class OpenTasks {
                     "tasks on other threads were still running when the transaction timed out (" + unfinished.size()
                             + " in total): " + descriptions
                             + ". Wait for them before the method returns, raise the transaction's timeout, or"
-                            + " give up atomicity for that work with GlobalTransactionContext.outside(...)");
+                            + " give up atomicity by starting them in " + OptOut.METHOD
+                            + ", or with GlobalTransactionContext.outside(...) instead of wrap(...)");
         }
         if (first && !failed) {
             unverified.forEach(CapturedContext::verifyResult);

@@ -26,7 +26,7 @@ public final class ContextlessWork {
     private static final Logger LOG = LoggerFactory.getLogger(ContextlessWork.class);
     public static final String REMEDY =
             "Submit the task with GlobalTransactionContext.wrap(...) or to a Spring executor"
-                    + " bean, so that it joins its caller's transaction, or opt out with GlobalTransactionContext.outside(...)";
+                    + " bean, so that it joins its caller's transaction, or opt out by wrapping the task in GlobalTransactionContext.outside(...)";
 
     private final StrictMode mode;
     private final boolean reactorPropagates;

@@ -53,7 +53,7 @@ public final class SnapshotGuard {
                 AbortHeader.NOT_IN_SNAPSHOT,
                 "a task of " + task.className()
                         + " in the common pool or another pool has no transaction context, so it read current data."
-                        + " Use GlobalTransactionContext.wrap(...), or outside(...) if it is not part of the read");
+                        + " Submit the task with GlobalTransactionContext.wrap(...), or with outside(...) if it is not part of the read");
         OpenScopes.submittersOf(
                         task.anywhereInClass(), scope -> scope.snapshot().isPresent())
                 .forEach(scope -> scope.branches().setGlobalRollbackOnly(cause));

@@ -52,7 +52,7 @@ record ContextlessRead(BranchScope scope, CallTarget target, Signatures signatur
                 scope,
                 AbortCode.STRAY_THREAD,
                 "the call to " + target + " was made by a task without a transaction context, so it is read-only. Use"
-                        + " GlobalTransactionContext.wrap(...) or an executor bean, or opt out with"
+                        + " GlobalTransactionContext.wrap(...) or an executor bean, or opt out by wrapping the task in"
                         + " GlobalTransactionContext.outside(...). The server reported: " + abort.cause());
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import java.net.URI;
@@ -93,9 +94,8 @@ public final class KnownServers {
         if (warned.tryAcquire(address.toString())) {
             LOG.warn(
                     "A global transaction sent a message on a gRPC stream that was opened outside it, so the server's"
-                            + " writes are not atomic. Write with unary calls, or send in"
-                            + " GlobalTransactionContext.outside(...)."
-                            + " concordat.strict=true rejects this, target={}",
+                            + " writes are not atomic. Write with unary calls, or send in "
+                            + OptOut.METHOD + ". concordat.strict=true rejects this, target={}",
                     CallTarget.of(address));
         }
     }
