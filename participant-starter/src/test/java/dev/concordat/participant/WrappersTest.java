@@ -143,7 +143,7 @@ class WrappersTest {
     }
 
     static Stream<Named<ThrowingCallable>> uses() {
-        WebClient web = (WebClient) WatchedWebClient.decorate(WebClient.create());
+        WebClient web = (WebClient) WatchedWebClient.decorate(WebClient.create(), CALLS.opener());
         PropagatingHttpClient jdk = new PropagatingHttpClient(failing(HttpClient.class), CALLS);
         var factory = new NonRedirectingRequestFactory(
                 failing(ClientHttpRequestFactory.class), () -> failing(ClientHttpRequestFactory.class), true);

@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.internal.adapter.webflux.InnermostFilter;
 import dev.concordat.participant.internal.adapter.webflux.WebFluxAdapter;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
@@ -23,11 +24,13 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     /** The key of the transaction scope in Reactor's context. */
     public static final String CONTEXT_KEY = BranchScope.CONTEXT_KEY;
 
+    private final CallOpener opener;
     private final WebFluxAdapter adapter;
 
     /** Creates a filter that opens its calls with {@code calls}. */
     public BranchPropagationFilter(OutgoingCalls calls) {
-        this.adapter = new WebFluxAdapter(calls.opener(), this);
+        this.opener = calls.opener();
+        this.adapter = new WebFluxAdapter(opener, this);
     }
 
     /** Adds the filter above the load balancer, or else innermost, unless the builder has it already. */
@@ -49,5 +52,10 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         return adapter.filter(request, next);
+    }
+
+    /** For the starter's own adapters. Its type is internal, and may change in any release. */
+    public CallOpener opener() {
+        return opener;
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.adapter.springweb.SpringWebAdapter;
+import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import java.io.IOException;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
@@ -15,11 +16,13 @@ import org.springframework.http.client.ClientHttpResponse;
  */
 public final class BranchPropagationInterceptor implements ClientHttpRequestInterceptor {
 
+    private final CallOpener opener;
     private final SpringWebAdapter adapter;
 
     /** Creates an interceptor that opens its calls with {@code calls}. */
     public BranchPropagationInterceptor(OutgoingCalls calls) {
-        this.adapter = new SpringWebAdapter(calls.opener(), this);
+        this.opener = calls.opener();
+        this.adapter = new SpringWebAdapter(opener, this, calls::hasEarlyDefaults);
     }
 
     /** Creates an interceptor that propagates to these hosts. */
@@ -31,5 +34,10 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
         return adapter.intercept(request, body, execution);
+    }
+
+    /** For the starter's own adapters. Its type is internal, and may change in any release. */
+    public CallOpener opener() {
+        return opener;
     }
 }

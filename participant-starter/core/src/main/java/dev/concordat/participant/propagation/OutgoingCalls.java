@@ -1,5 +1,6 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -19,6 +20,7 @@ import org.springframework.core.env.Environment;
 public final class OutgoingCalls implements EnvironmentAware {
 
     private final CallOpener opener;
+    private volatile boolean earlyDefaults;
 
     /** Creates an instance that propagates to these hosts. */
     public OutgoingCalls(PropagationHosts hosts) {
@@ -37,10 +39,16 @@ public final class OutgoingCalls implements EnvironmentAware {
         return new OutgoingCalls(hosts, true);
     }
 
-    /** Applies {@code concordat.strict}. Spring calls this for a bean. */
+    /** Applies {@code concordat.strict} and {@code concordat.defaults}. Spring calls this for a bean. */
     @Override
     public void setEnvironment(Environment environment) {
         opener.setStrictMode(StrictMode.of(environment));
+        earlyDefaults = Defaults.selected(environment).map("2027"::equals).orElse(true);
+    }
+
+    /** Whether the application selects no defaults, or those before 2027-2. */
+    boolean hasEarlyDefaults() {
+        return earlyDefaults;
     }
 
     /**

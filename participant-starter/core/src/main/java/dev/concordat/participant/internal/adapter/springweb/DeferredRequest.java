@@ -38,7 +38,7 @@ final class DeferredRequest extends AbstractClientHttpRequest {
         if (missed == null) {
             return factories.execute(this);
         }
-        InterceptorRestorer.markRestored(this);
+        factories.restoredClient().mark(this);
         return send(new InterceptingClientHttpRequestFactory(factories, List.of(missed)));
     }
 

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.adapter.springweb;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.http.HttpRequest;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestInitializer;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -15,47 +15,36 @@ import org.springframework.web.client.RestTemplate;
  */
 final class InterceptorRestorer implements ClientHttpRequestInitializer {
 
-    private static final String ATTRIBUTE = InterceptorRestorer.class.getName();
-
     private final RestTemplate template;
     private final BranchPropagationInterceptor interceptor;
-    private boolean restored;
+    private final FallbackInterceptor fallback;
+    private @Nullable RestoredClient restored;
 
     private InterceptorRestorer(RestTemplate template, BranchPropagationInterceptor interceptor) {
         this.template = template;
         this.interceptor = interceptor;
+        this.fallback = new FallbackInterceptor(interceptor);
     }
 
     static void addTo(RestTemplate template, BranchPropagationInterceptor interceptor) {
         List<ClientHttpRequestInitializer> initializers = template.getClientHttpRequestInitializers();
         if (initializers.stream().noneMatch(InterceptorRestorer.class::isInstance)) {
-            initializers.add(new InterceptorRestorer(template, interceptor));
+            // Before the fallback that all templates of a builder share, so that each template warns.
+            initializers.add(0, new InterceptorRestorer(template, interceptor));
         }
-    }
-
-    /**
-     * Whether the request's client had lost the interceptor. Released programs call third parties through such clients, so
-     * strict mode sends the read-only marker to an unlisted host instead of rejecting the request.
-     */
-    static boolean isRestored(HttpRequest request) {
-        return request.getAttributes().containsKey(ATTRIBUTE);
-    }
-
-    static void markRestored(HttpRequest request) {
-        request.getAttributes().put(ATTRIBUTE, true);
     }
 
     @Override
     public synchronized void initialize(ClientHttpRequest request) {
         List<ClientHttpRequestInterceptor> chain = new ArrayList<>(template.getInterceptors());
         // The request may not read this list: it is empty, another thread replaces it, or a RestClient has a copy.
-        new FallbackInterceptor(interceptor).initialize(request);
+        fallback.initialize(request);
         if (!chain.isEmpty() && !RestClients.hasInterceptor(chain)) {
             RestClients.insert(template.getInterceptors(), interceptor);
-            restored = true;
+            restored = restored == null ? new RestoredClient() : restored;
         }
-        if (restored) {
-            markRestored(request);
+        if (restored != null) {
+            restored.mark(request);
         }
     }
 }

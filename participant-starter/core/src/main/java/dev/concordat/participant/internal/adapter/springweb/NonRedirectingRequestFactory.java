@@ -26,6 +26,7 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
     private final Supplier<ClientHttpRequestFactory> nonRedirecting;
     private final Supplier<Boolean> redirectsDisabled;
     private final boolean followRedirects;
+    private final RestoredClient restoredClient = new RestoredClient();
     private volatile @Nullable ClientHttpRequestFactory created;
 
     /**
@@ -66,6 +67,11 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
         }
         ClientRedirects.markReported(request.getHeaders());
         return new DeferredResponse(request.send(nonRedirecting.get()), followRedirects);
+    }
+
+    /** Returns the client of the requests that arrive here without having passed the interceptor. */
+    RestoredClient restoredClient() {
+        return restoredClient;
     }
 
     public boolean canDisableRedirects() {

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
@@ -30,11 +31,18 @@ public final class SpringWebAdapter {
 
     private final CallOpener calls;
     private final ClientHttpRequestInterceptor facade;
+    private final RestoredCalls restoredCalls;
 
-    /** {@code facade} is the element of a client's chain that calls this instance. */
-    public SpringWebAdapter(CallOpener calls, ClientHttpRequestInterceptor facade) {
+    /**
+     * Creates the adapter of one interceptor.
+     *
+     * @param facade the element of a client's chain that calls this instance
+     * @param lenient whether a client that had lost the interceptor may call any server without the starter
+     */
+    public SpringWebAdapter(CallOpener calls, ClientHttpRequestInterceptor facade, BooleanSupplier lenient) {
         this.calls = calls;
         this.facade = facade;
+        this.restoredCalls = new RestoredCalls(calls, lenient);
     }
 
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
@@ -61,8 +69,8 @@ public final class SpringWebAdapter {
             URI address = address(request, hop);
             BranchScope scope = BranchScope.current().orElse(null);
             String header = hop.getHeaders().getFirst(TransactionHeader.NAME);
-            Optional<OutgoingCall> opened = InterceptorRestorer.isRestored(request) && calls.isUnlisted(address)
-                    ? calls.open(scope, address, header)
+            Optional<OutgoingCall> opened = RestoredClient.of(request).isPresent()
+                    ? restoredCalls.open(scope, hop.getMethod().name(), address, header)
                     : calls.open(scope, hop.getMethod().name(), address, header);
             if (hops > 0) {
                 InterceptorChain.rewindTo(facade, 1, execution);
@@ -138,7 +146,7 @@ public final class SpringWebAdapter {
             String marker = call.header();
             CopiedHeaders copies =
                     CopiedHeaders.of(calls, call.scope()).withAdapterHeader(Map.of(call.headerName(), marker));
-            return exchange(call, marker, request, body, removingCopies(copies, request, execution));
+            return exchange(call, marker, address, request, body, removingCopies(copies, request, execution));
         }
         call.markBlocking(request.getMethod().name());
         InterceptorChain chain =
@@ -158,7 +166,7 @@ public final class SpringWebAdapter {
             PortableHeaders.removeIf(sent.getHeaders(), OutgoingCall::isRequestHeader);
             return end.execute(sent, content);
         });
-        return exchange(call, header, request, body, (sent, content) -> {
+        return exchange(call, header, address, request, body, (sent, content) -> {
             ClientHttpResponse response = below.execute(sent, content);
             inner.onReturn();
             return response;
@@ -174,27 +182,42 @@ public final class SpringWebAdapter {
             ClientHttpRequestExecution execution)
             throws IOException {
         whole.add(call);
-        ClientHttpResponse response = exchange(call, call.header(), request, body, execution);
+        ClientHttpResponse response = exchange(call, call.header(), address, request, body, execution);
         whole.checkRepeat(call, request.getMethod().name(), address, () -> ByteBuffer.wrap(body));
         return response;
     }
 
     private ClientHttpResponse exchange(
-            OutgoingCall call, String header, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            OutgoingCall call,
+            String header,
+            URI address,
+            HttpRequest request,
+            byte[] body,
+            ClientHttpRequestExecution execution)
             throws IOException {
         PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
         request.getHeaders().set(call.headerName(), header);
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
+        RestoredClient restored = RestoredClient.of(request).orElse(null);
         ClientHttpResponse response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
             response = execution.execute(request, body);
         } catch (Throwable e) {
-            call.onNoResponse(e.getClass().getSimpleName());
+            if (restored == null) {
+                call.onNoResponse(e.getClass().getSimpleName());
+            } else {
+                restoredCalls.onNoResponse(call, address, e.getClass().getSimpleName());
+            }
             throw e;
         }
         try {
             HttpHeaders headers = response.getHeaders();
-            call.onResponse(response.getStatusCode().value(), name -> PortableHeaders.get(headers, name));
+            int status = response.getStatusCode().value();
+            if (restored == null) {
+                call.onResponse(status, name -> PortableHeaders.get(headers, name));
+            } else {
+                restoredCalls.onResponse(restored, call, address, status, name -> PortableHeaders.get(headers, name));
+            }
             return response;
         } catch (Throwable e) {
             call.onNoResponse(e.getClass().getSimpleName());

@@ -57,10 +57,15 @@ final class WatchedRestClient implements InvocationHandler {
         }
         if (target instanceof RestClient.Builder builder && method.getName().equals("build")) {
             RestClients.observeOnlyOuterInterceptors(builder);
+            FallbackInterceptor.update(builder);
         }
         try {
             Object result = AopUtils.invokeJoinpointUsingReflection(
                     target, method, arguments == null ? new Object[0] : arguments);
+            HttpRequest executed = executing.get(Thread.currentThread());
+            if (executed != null) {
+                FallbackInterceptor.warnIfMissed(executed);
+            }
             if (result == null) {
                 return null;
             }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.webflux;
 import dev.concordat.participant.internal.support.TransparentProxy;
 import dev.concordat.participant.internal.transaction.context.UndeclaredExceptions;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
+import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class WatchedWebClient implements InvocationHandler {
             WebClient.Builder.class, WebClient.class, WebClient.RequestBodyUriSpec.class, WebClient.ResponseSpec.class);
 
     private final Object target;
+    private final CallOpener calls;
 
     /** The result of one subscription, which filters find in Reactor's context under this class. Thread-safe. */
     public static final class Result {
@@ -43,12 +45,13 @@ public final class WatchedWebClient implements InvocationHandler {
         }
     }
 
-    private WatchedWebClient(Object target) {
+    private WatchedWebClient(Object target, CallOpener calls) {
         this.target = target;
+        this.calls = calls;
     }
 
     /** Decorates a client, a builder or what their methods return. Returns any other object unchanged. */
-    public static Object decorate(Object step) {
+    public static Object decorate(Object step, CallOpener calls) {
         if (step instanceof Mono<?> value) {
             return Mono.defer(() -> {
                 Result result = new Result();
@@ -63,7 +66,7 @@ public final class WatchedWebClient implements InvocationHandler {
         }
         for (Class<?> type : STEPS) {
             if (type.isInstance(step)) {
-                return TransparentProxy.of(type, new WatchedWebClient(step), UndeclaredExceptions::record);
+                return TransparentProxy.of(type, new WatchedWebClient(step, calls), UndeclaredExceptions::record);
             }
         }
         return step;
@@ -77,13 +80,13 @@ public final class WatchedWebClient implements InvocationHandler {
             return proxy == arguments[0];
         }
         if (target instanceof WebClient.Builder builder && method.getName().equals("build")) {
-            builder.filters(InnermostFilter::addTo);
+            builder.filters(InnermostFilter::addTo).filters(chain -> RemovedFilter.update(chain, calls));
         }
         Object result =
                 AopUtils.invokeJoinpointUsingReflection(target, method, arguments == null ? new Object[0] : arguments);
         if (result == null) {
             return null;
         }
-        return result == target ? proxy : decorate(result);
+        return result == target ? proxy : decorate(result, calls);
     }
 }

@@ -32,7 +32,8 @@ public final class WebClientBeanPostProcessor implements BeanPostProcessor, Prio
             filter.get().customize(builder);
         }
         return WatchedWebClient.decorate(
-                bean instanceof WebClient client ? filter.get().instrument(client) : bean);
+                bean instanceof WebClient client ? filter.get().instrument(client) : bean,
+                filter.get().opener());
     }
 
     @Override

@@ -113,7 +113,7 @@ public final class WebFluxAdapter {
                 .orElse(null));
     }
 
-    private static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
+    static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
         if (context.getOrDefault(BranchScope.CONTEXT_KEY, null) instanceof BranchScope scope) {
             return scope;
         }
