@@ -25,6 +25,7 @@ final class ConnectionTransaction {
     private final SessionGuard guard;
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
+    private final BranchOpener opener;
     private final SnapshotTransaction snapshot;
     private ConnectionState state = ConnectionState.Unenlisted.INITIAL;
     private boolean commitFailed;
@@ -42,6 +43,7 @@ final class ConnectionTransaction {
         this.guard = guard;
         this.target = target;
         this.unenlisted = unenlisted;
+        this.opener = new BranchOpener(enlistment, target);
         this.snapshot = new SnapshotTransaction(enlistment, guard, detector);
     }
 
@@ -76,7 +78,7 @@ final class ConnectionTransaction {
 
     LocalBranch beginEarly(BranchScope scope, Work<Location> location) throws SQLException {
         target.locks().beforeBranch();
-        EarlyPrepareBranch branch = enlistment.beginEarly(scope, location, target);
+        EarlyPrepareBranch branch = opener.beginEarly(scope, location);
         state = new ConnectionState.Early(branch, state.unenlisted());
         return branch;
     }
@@ -84,7 +86,7 @@ final class ConnectionTransaction {
     /** Begins work in the held transaction, and switches to its connection. */
     HeldWork beginHeld(BranchScope scope, Work<Location> location) throws SQLException {
         target.variables().capture();
-        HeldWork work = enlistment.beginHeld(scope, location, target);
+        HeldWork work = opener.beginHeld(scope, location);
         work.requireVariables(target.variableValues(), target.variables()::putAll);
         if (!enlistment.resetsBetweenCalls()) {
             work.shareVariablesWithOtherCalls(target.variables().inherited());

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
@@ -79,8 +78,7 @@ final class ConnectionVariables {
     }
 
     private void remember(BorrowedConnection borrowed, Connection connection, Set<String> changed) throws SQLException {
-        // A session's database and role are cached, and must be those of its pool.
-        ConnectionMetadata unused = enlistment.metadata(connection);
+        enlistment.cacheMetadata(connection);
         SessionVariables variables = enlistment.driver(connection).variables();
         borrowed.rememberVariables(variables, variables.read(connection, changed));
     }
@@ -174,7 +172,7 @@ final class ConnectionVariables {
      * Repeats a {@code set_config} that was this connection's only work in the held transaction, where later calls see it. Before
      * {@link #close}, it cannot be told from a wrapper's choice of a tenant.
      */
-    void passToLaterCalls(EnlistingConnection connection) throws SQLException {
+    void passToLaterCalls(Connection connection) throws SQLException {
         BranchScope scope = BranchScope.current().orElse(null);
         if (hasOtherWork
                 || !lastSetByFunction

@@ -49,7 +49,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     }
 
     EnlistingConnection(Connection delegate, BranchEnlistment enlistment, Replacements replacements) {
-        SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment, this::isEnlisted);
+        SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment.dialects(), this::isEnlisted);
         this.target = new TargetConnection(
                 guard,
                 enlistment,
@@ -300,12 +300,11 @@ public final class EnlistingConnection extends InterceptingConnection implements
                         return this;
                     }
                     if (method.getReturnType() != ResultSet.class) {
-                        return this.<@Nullable Object, Throwable>inspect(on -> InterceptingStatement.call(
-                                metadata == null ? on.getMetaData() : metadata, method, arguments));
+                        return this.<@Nullable Object, Throwable>inspect(on ->
+                                JdbcCalls.call(metadata == null ? on.getMetaData() : metadata, method, arguments));
                     }
                     router.beforeImplicitBegin();
-                    return InterceptingStatement.call(
-                            metadata == null ? super.getMetaData() : metadata, method, arguments);
+                    return JdbcCalls.call(metadata == null ? super.getMetaData() : metadata, method, arguments);
                 });
     }
 
@@ -330,11 +329,11 @@ public final class EnlistingConnection extends InterceptingConnection implements
             S statement = factory.create(delegate());
             if (transaction.branch() instanceof HeldWork work && !work.isSingleStatement()) {
                 work.trackStatement(statement);
-                return InterceptingStatement.wrap(type, this, statement, sql, null);
+                return InterceptingStatement.wrap(type, this, interceptor, statement, sql, null);
             }
-            return InterceptingStatement.wrap(type, this, statement, sql, recipeOf(statement, factory));
+            return InterceptingStatement.wrap(type, this, interceptor, statement, sql, recipeOf(statement, factory));
         } catch (SQLException e) {
-            throw InterceptingStatement.recordIfDisconnected(e);
+            throw JdbcCalls.recordIfDisconnected(e);
         }
     }
 

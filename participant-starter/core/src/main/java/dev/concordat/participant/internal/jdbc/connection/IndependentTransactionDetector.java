@@ -51,7 +51,7 @@ final class IndependentTransactionDetector {
         return rolledBack.isPresent()
                 && (rolledBack.equals(acquiredIn) || connection.getAutoCommit())
                 && !scope.isReadOnly()
-                && !enlistment.hasUndecidedWork(scope);
+                && !enlistment.undecidedWork().exists(scope);
     }
 
     /** Whether the independent transaction may only read, because the service has not chosen what {@code REQUIRES_NEW} means. */

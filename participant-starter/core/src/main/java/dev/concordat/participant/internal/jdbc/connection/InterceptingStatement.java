@@ -1,10 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
-import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -25,7 +22,7 @@ import org.springframework.jdbc.support.JdbcUtils;
  */
 final class InterceptingStatement implements InvocationHandler {
 
-    private final EnlistingConnection connection;
+    private final InterceptingConnection connection;
     private final StatementInterceptor interceptor;
     private final @Nullable String sql;
     private final @Nullable StatementRecipe recipe;
@@ -42,10 +39,14 @@ final class InterceptingStatement implements InvocationHandler {
     private @Nullable ResultSet inspected;
 
     private InterceptingStatement(
-            EnlistingConnection connection, Statement delegate, @Nullable String sql, @Nullable StatementRecipe recipe)
+            InterceptingConnection connection,
+            StatementInterceptor interceptor,
+            Statement delegate,
+            @Nullable String sql,
+            @Nullable StatementRecipe recipe)
             throws SQLException {
         this.connection = connection;
-        this.interceptor = connection.interceptor();
+        this.interceptor = interceptor;
         this.delegate = delegate;
         this.createdOn = connection.delegate();
         this.sql = sql;
@@ -61,7 +62,8 @@ final class InterceptingStatement implements InvocationHandler {
      */
     static <S extends Statement> S wrap(
             Class<S> type,
-            EnlistingConnection connection,
+            InterceptingConnection connection,
+            StatementInterceptor interceptor,
             S delegate,
             @Nullable String sql,
             @Nullable StatementRecipe recipe)
@@ -69,7 +71,7 @@ final class InterceptingStatement implements InvocationHandler {
         return type.cast(Proxy.newProxyInstance(
                 InterceptingStatement.class.getClassLoader(),
                 new Class<?>[] {type},
-                new InterceptingStatement(connection, delegate, sql, recipe)));
+                new InterceptingStatement(connection, interceptor, delegate, sql, recipe)));
     }
 
     @Override
@@ -84,7 +86,7 @@ final class InterceptingStatement implements InvocationHandler {
                     "executeBatch",
                     "executeLargeBatch" -> execute(method, arguments, false);
             case "addBatch" -> {
-                if (firstArgument(arguments) instanceof String added) {
+                if (JdbcCalls.firstArgument(arguments) instanceof String added) {
                     try (StatementRouter.Access access = interceptor.beginExecution(added, false)) {
                         moveToCurrentConnection();
                     }
@@ -115,14 +117,10 @@ final class InterceptingStatement implements InvocationHandler {
         return arguments != null && arguments[0] instanceof Class<?> type && type.isInstance(proxy);
     }
 
-    static @Nullable Object firstArgument(@Nullable Object @Nullable [] arguments) {
-        return arguments == null || arguments.length == 0 ? null : arguments[0];
-    }
-
     /** {@code writes} is true if a first execution in read-only mode has shown that the statement must join. */
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments, boolean writes)
             throws Throwable {
-        String text = firstArgument(arguments) instanceof String given ? given : preparedSql();
+        String text = JdbcCalls.firstArgument(arguments) instanceof String given ? given : preparedSql();
         inspected = null;
         if (isMovable()) {
             // An execution closes the earlier results, so they need their connection no longer.
@@ -162,20 +160,12 @@ final class InterceptingStatement implements InvocationHandler {
             }
             return wrapIfUpdatable(result);
         } catch (SQLException e) {
-            throw recordIfDisconnected(e);
+            throw JdbcCalls.recordIfDisconnected(e);
         }
     }
 
     private @Nullable String preparedSql() throws SQLException {
         return sql == null || parameters == null ? sql : interceptor.rules().withParameters(sql, parameters);
-    }
-
-    /** A dead connection can fail before its branch exists, and a lazy one is borrowed only by its first statement. */
-    static SQLException recordIfDisconnected(SQLException failure) {
-        if (SqlStates.isConnectionFailure(failure)) {
-            ConnectionFailures.record(failure);
-        }
-        return failure;
     }
 
     /** Ignores the fetch size, as auto-commit mode does, because the starter's transaction around the statement ends with it. */
@@ -255,12 +245,12 @@ final class InterceptingStatement implements InvocationHandler {
                             && !method.getName().startsWith("get")
                             && !method.getName().startsWith("moveTo");
                     if (!writes) {
-                        return call(rows, method, arguments);
+                        return JdbcCalls.call(rows, method, arguments);
                     }
                     interceptor.beforeRowUpdate(createdOn);
                     DriverView.State previousState = interceptor.beforeStatement(delegate);
                     try {
-                        return call(rows, method, arguments);
+                        return JdbcCalls.call(rows, method, arguments);
                     } catch (SQLException e) {
                         throw interceptor.onFailure(e, previousState);
                     } finally {
@@ -270,7 +260,7 @@ final class InterceptingStatement implements InvocationHandler {
     }
 
     private @Nullable Object forward(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
-        Object result = call(delegate, method, arguments);
+        Object result = JdbcCalls.call(delegate, method, arguments);
         if (recipe != null) {
             recipe.record(method, arguments);
         }
@@ -278,14 +268,5 @@ final class InterceptingStatement implements InvocationHandler {
             parameters.put(index, arguments[1]);
         }
         return result;
-    }
-
-    static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
-            throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-        }
     }
 }

@@ -21,7 +21,10 @@ final class PlaceWaits {
      */
     static Place beforeBorrowing(BranchEnlistment enlistment, String source) {
         BranchScope scope = BranchScope.current().orElse(null);
-        if (scope == null || scope.isReadOnly() || !isBeginningWrites(scope) || !enlistment.mayHold(scope)) {
+        if (scope == null
+                || scope.isReadOnly()
+                || !isBeginningWrites(scope)
+                || !enlistment.undecidedWork().mayHold(scope)) {
             return Place.NONE;
         }
         Optional<HeldTransactions> held = enlistment.heldTransactionsOf(source);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Follows the session behind one application connection, and makes it read-only where it must not write. */
 final class SessionGuard {
 
-    private final BranchEnlistment enlistment;
+    private final Dialects dialects;
     private final BooleanSupplier inBranch;
     private BorrowedConnection borrowed;
     private Connection connection;
@@ -22,10 +23,10 @@ final class SessionGuard {
     private Attachment attachment = new Attachment.Own();
     private @Nullable ReadOnlySession readOnly;
 
-    SessionGuard(Connection connection, BranchEnlistment enlistment, BooleanSupplier inBranch) {
+    SessionGuard(Connection connection, Dialects dialects, BooleanSupplier inBranch) {
         this.borrowed = new BorrowedConnection(connection);
         this.connection = connection;
-        this.enlistment = enlistment;
+        this.dialects = dialects;
         this.inBranch = inBranch;
     }
 
@@ -65,12 +66,17 @@ final class SessionGuard {
             if (attachment instanceof Attachment.Lazy lazy) {
                 lazy.check().run();
             }
-            cached = enlistment.driver(connection);
+            cached = dialects.of(connection).driver(connection);
             driver = cached;
             rules = cached.rules();
             attachment = attachment.afterUse();
         }
         return cached;
+    }
+
+    /** Fetches a lazy connection, and fails if it leads elsewhere than the connection that it replaces. */
+    void fetch() throws SQLException {
+        driver();
     }
 
     /** Returns the rules of the product, without fetching a connection that replaces an earlier one. */
@@ -89,7 +95,7 @@ final class SessionGuard {
         if (!inBranch.getAsBoolean() && driver != null && !driver.isSessionOf(connection)) {
             ReadOnlySession previous = readOnly;
             readOnly = null;
-            driver = enlistment.driver(connection);
+            driver = dialects.of(connection).driver(connection);
             if (previous != null) {
                 previous.disableInPreviousSession();
             }

@@ -115,7 +115,7 @@ final class SessionLocks implements PendingCallbacks.Resource {
 
     @Override
     public boolean isUsedBy(BranchScope scope) {
-        return enlistment.holds(scope);
+        return enlistment.undecidedWork().isHeld(scope);
     }
 
     @Override

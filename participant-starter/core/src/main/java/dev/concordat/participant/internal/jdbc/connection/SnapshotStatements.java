@@ -58,14 +58,14 @@ final class SnapshotStatements {
                             "executeLargeUpdate",
                             "executeBatch",
                             "executeLargeBatch" -> execute(statement, method, arguments, sql);
-                    default -> InterceptingStatement.call(statement, method, arguments);
+                    default -> JdbcCalls.call(statement, method, arguments);
                 }));
     }
 
     private @Nullable Object execute(
             Statement statement, Method method, @Nullable Object @Nullable [] arguments, @Nullable String prepared)
             throws Throwable {
-        String sql = InterceptingStatement.firstArgument(arguments) instanceof String text ? text : prepared;
+        String sql = JdbcCalls.firstArgument(arguments) instanceof String text ? text : prepared;
         SnapshotGuard.requireOpen(scope);
         if (sql == null || !dialect.permits(sql)) {
             throw Guards.WRITES.rejectWrite(

@@ -46,7 +46,7 @@ final class StatementFacts implements StatementPlan.Facts {
             case IN_SCOPE -> scope != null;
             case IN_SNAPSHOT -> transaction.snapshot().isReading();
             case READ_ONLY_SCOPE -> scope().isReadOnly();
-            case CONVERSATION -> scope != null && enlistment.mayHold(scope);
+            case CONVERSATION -> scope != null && enlistment.undecidedWork().mayHold(scope);
             case JOINS_STATEMENTS -> scope != null && scope.rules().joinsEveryStatement();
             case IN_EARLY_BRANCH -> transaction.state() instanceof ConnectionState.Early;
             case IN_HELD_WORK -> transaction.state() instanceof ConnectionState.Held;
@@ -71,10 +71,10 @@ final class StatementFacts implements StatementPlan.Facts {
                                 || target.rules().mayTakeSessionLock(sql, enlistment::stores));
             case PRECEDES_TRANSACTION -> sql != null && target.rules().precedesTransaction(sql);
             case HELD ->
-                enlistment.holds(scope())
+                enlistment.undecidedWork().isHeld(scope())
                         && location() instanceof Location.Found found
                         && found.held().holds(scope().transaction(), target);
-            case CALLED_BACK_ELSEWHERE -> enlistment.hasCalledBackElsewhere(scope());
+            case CALLED_BACK_ELSEWHERE -> enlistment.undecidedWork().hasCalledBackElsewhere(scope());
             case HELD_ELSEWHERE ->
                 location() instanceof Location.Found found && found.isHeldElsewhere(scope().transaction());
             case READS_CONFLICT -> target.detectsReadConflicts();
@@ -121,9 +121,8 @@ final class StatementFacts implements StatementPlan.Facts {
     Location location() throws SQLException {
         if (location == null) {
             Location.Found earlier = target.route().location();
-            location = earlier != null && earlier.held().holds(scope().transaction(), target)
-                    ? earlier
-                    : enlistment.locate(target);
+            location =
+                    earlier != null && earlier.held().holds(scope().transaction(), target) ? earlier : target.locate();
         }
         return location;
     }

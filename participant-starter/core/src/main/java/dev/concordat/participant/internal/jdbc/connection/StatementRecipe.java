@@ -69,8 +69,7 @@ final class StatementRecipe {
 
     void applyTo(Statement statement) throws Throwable {
         for (Setting setting : settings.values()) {
-            InterceptingStatement.call(
-                    statement, setting.method(), setting.arguments().toArray());
+            JdbcCalls.call(statement, setting.method(), setting.arguments().toArray());
         }
     }
 }

@@ -165,7 +165,7 @@ final class StatementRouter {
                 transaction.requireIntact(facts.branch());
                 throw Refusals.foreignStatement(facts.branch().key());
             }
-            case REFUSED_HELD_ELSEWHERE -> throw enlistment.heldElsewhere(facts.scope());
+            case REFUSED_HELD_ELSEWHERE -> throw enlistment.undecidedWork().heldElsewhere(facts.scope());
             case REFUSED_SESSION_CHANGE ->
                 throw Refusals.autoCommitSessionChange(facts.scope().transaction());
             case REFUSED_UNWRAP ->

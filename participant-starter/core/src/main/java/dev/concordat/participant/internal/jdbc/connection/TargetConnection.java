@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
+import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
@@ -112,8 +112,7 @@ final class TargetConnection implements ApplicationConnection {
     }
 
     private void rememberSchema(DriverView driver, Connection connection) throws SQLException {
-        // A session's database is cached, and must not be that of its first tenant.
-        ConnectionMetadata unused = enlistment.metadata(connection);
+        enlistment.cacheMetadata(connection);
         borrowed().rememberSchema(driver, connection);
     }
 
@@ -260,9 +259,10 @@ final class TargetConnection implements ApplicationConnection {
         });
     }
 
-    /** Fetches a replacement, and fails if it leads elsewhere than the connection that it replaces. */
-    void requireSameRoute() throws SQLException {
-        DriverView unused = guard.driver();
+    /** Finds the database of the physical connection. */
+    Location locate() throws SQLException {
+        guard.fetch();
+        return enlistment.locate(current());
     }
 
     DriverView driver() throws SQLException {

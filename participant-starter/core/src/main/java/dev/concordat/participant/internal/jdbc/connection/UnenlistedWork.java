@@ -86,9 +86,11 @@ final class UnenlistedWork {
     void guardAutoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
         autoCommitScope = scope;
         if (sql != null) {
-            enlistment.warnIfPrepared(scope, guard.connection());
+            enlistment.undecidedWork().warnIfPrepared(scope, guard.connection());
         }
-        if (sql != null && !scope.rules().joinsEveryStatement() && enlistment.holds(scope)) {
+        if (sql != null
+                && !scope.rules().joinsEveryStatement()
+                && enlistment.undecidedWork().isHeld(scope)) {
             enlistment.outsideWrites().onStatementOutsideConversation();
         }
         if (enlistment.blocksAutoCommitWrites()) {

@@ -39,11 +39,10 @@ class InterceptingStatementTest {
 
     @BeforeEach
     void watch() throws SQLException {
-        when(connection.interceptor()).thenReturn(interceptor);
         when(connection.delegate()).thenReturn(owner);
         when(interceptor.rules()).thenReturn(mock());
         when(interceptor.beforeStatement(any())).thenReturn(BEFORE);
-        statement = InterceptingStatement.wrap(PreparedStatement.class, connection, real, SQL, null);
+        statement = InterceptingStatement.wrap(PreparedStatement.class, connection, interceptor, real, SQL, null);
     }
 
     private void assertIntercepted(boolean written) throws SQLException {
@@ -179,7 +178,7 @@ class InterceptingStatementTest {
         when(interceptor.isGuarded()).thenReturn(true);
         when(real.execute()).thenReturn(true);
         when(real.getResultSet()).thenReturn(first, second, unread).thenReturn(null);
-        statement = InterceptingStatement.wrap(PreparedStatement.class, connection, real, SQL, recipe);
+        statement = InterceptingStatement.wrap(PreparedStatement.class, connection, interceptor, real, SQL, recipe);
 
         statement.execute();
         assertThat(statement.getResultSet()).isSameAs(first);

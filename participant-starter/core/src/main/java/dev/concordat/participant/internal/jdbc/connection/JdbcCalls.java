@@ -1,0 +1,35 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Forwards the calls that the proxies of JDBC objects receive. */
+final class JdbcCalls {
+
+    private JdbcCalls() {}
+
+    static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    static @Nullable Object firstArgument(@Nullable Object @Nullable [] arguments) {
+        return arguments == null || arguments.length == 0 ? null : arguments[0];
+    }
+
+    /** A dead connection can fail before its branch exists, and a lazy one is borrowed only by its first statement. */
+    static SQLException recordIfDisconnected(SQLException failure) {
+        if (SqlStates.isConnectionFailure(failure)) {
+            ConnectionFailures.record(failure);
+        }
+        return failure;
+    }
+}

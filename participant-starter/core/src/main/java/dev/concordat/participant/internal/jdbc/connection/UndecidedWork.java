@@ -1,0 +1,125 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.database.Databases.Location;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
+import dev.concordat.participant.internal.transaction.branch.HolderList;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
+import dev.concordat.participant.internal.transaction.context.SagaContext;
+import dev.concordat.participant.internal.transaction.guard.Guards;
+import dev.concordat.protocol.PrepareMode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.Supplier;
+
+/**
+ * Finds the work that this service has already held or prepared for a transaction, and refuses or logs new work that could not
+ * see it. Thread-safe.
+ */
+final class UndecidedWork {
+
+    private final Supplier<BranchSettings> settings;
+    private final Supplier<Databases> databases;
+    private final Supplier<OutsideWrites> outsideWrites;
+
+    UndecidedWork(
+            Supplier<BranchSettings> settings, Supplier<Databases> databases, Supplier<OutsideWrites> outsideWrites) {
+        this.settings = settings;
+        this.databases = databases;
+        this.outsideWrites = outsideWrites;
+    }
+
+    /** Whether local transactions of this scope may be held open, on a connection that other calls have used before. */
+    boolean mayHold(BranchScope scope) {
+        return scope.prepareMode() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
+    }
+
+    /** Whether this instance holds a local transaction of the scope open. */
+    boolean isHeld(BranchScope scope) {
+        return mayHold(scope)
+                && databases.get().all().stream()
+                        .anyMatch(database -> database.resource().held().holds(scope.transaction()));
+    }
+
+    /** Whether this service is known to have held or prepared work of the scope's transaction. */
+    boolean exists(BranchScope scope) {
+        return isHeld(scope)
+                || hasCalledBackElsewhere(scope)
+                || databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database));
+    }
+
+    /** Logs a statement outside a local transaction that cannot see a write that its transaction has prepared. */
+    void warnIfPrepared(BranchScope scope, Connection connection) throws SQLException {
+        if (databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database))
+                && databases.get().locate(connection) instanceof Location.Found found) {
+            warnIfPrepared(scope, found.database());
+        }
+    }
+
+    /** The setting does not help a saga, or a method that has chosen early prepare despite it. */
+    void warnIfPrepared(BranchScope scope, ParticipatingDatabase database) {
+        if (hasPreparedWrite(scope, database)
+                && !scope.rules().singleTransaction()
+                && SagaContext.of(scope).isEmpty()
+                && !LocalWorkResolver.isBookkeeping()) {
+            outsideWrites.get().onReturnToPreparedWrite();
+        }
+    }
+
+    private static boolean hasPreparedWrite(BranchScope scope, ParticipatingDatabase database) {
+        return database.resource().branches().hasPreparedWrite(scope.transaction());
+    }
+
+    /** Whether a call of this scope has reached another instance of this service, which now holds work. Sends nothing. */
+    boolean hasCalledBackElsewhere(BranchScope scope) {
+        String self = scope.branches().participant().value();
+        return scope.branches().calls().wasAnyOpened()
+                && scope.branches().heldBranches().stream()
+                        .filter(branch -> branch.participant().equals(self))
+                        .anyMatch(branch -> databases.get().all().stream()
+                                .noneMatch(database ->
+                                        database.resource().held().instance().equals(branch.instance())));
+    }
+
+    /** Refuses a statement that would miss the writes of a call back, because another instance holds them. */
+    BranchRefusedException heldElsewhere(BranchScope scope) {
+        return heldTwice(
+                scope,
+                "a call back has begun the transaction on another instance of "
+                        + settings.get().owner().participant()
+                        + ", so this one cannot see its writes. Write or lock a row before the call, so that calls"
+                        + " back reach this instance");
+    }
+
+    private static BranchRefusedException heldTwice(BranchScope scope, String detail) {
+        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortCode.HELD_TWICE, detail));
+        return Guards.refuse(scope.transaction(), detail);
+    }
+
+    /** Concurrent first calls can make two instances hold the transaction. A later call would see the writes of only one. */
+    void refuseIfHeldTwice(BranchScope scope, Location.Found location) {
+        if (scope.rules().joinsEveryStatement()
+                && scope.enlistments().isEmpty()
+                && isHeld(scope)
+                && !isListedAsOnlyHolder(scope, location.database())
+                && location.isHeldElsewhere(scope.transaction())) {
+            String detail = "concurrent calls began the transaction on two instances of "
+                    + settings.get().owner().participant()
+                    + ", so later work cannot see all its writes. Let one call to that service return before the"
+                    + " concurrent ones start";
+            throw heldTwice(scope, detail);
+        }
+    }
+
+    private boolean isListedAsOnlyHolder(BranchScope scope, ParticipatingDatabase database) {
+        HolderList list = scope.holders().list(false);
+        return list != null
+                && list.excludesOthers(
+                        settings.get().owner().participant(),
+                        database.resource().held().instance());
+    }
+}
