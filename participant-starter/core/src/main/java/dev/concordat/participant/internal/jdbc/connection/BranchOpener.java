@@ -33,8 +33,9 @@ final class BranchOpener {
     EarlyPrepareBranch beginEarly(BranchScope scope, Work<Location> database) throws SQLException {
         return recordingRefusal(scope, () -> {
             Location.Found location = admit(scope, database);
-            boolean cannotWrite =
-                    target.isDeclaredReadOnly() || location.mayOnlyRead() || target.readsInReadOnlySession();
+            boolean cannotWrite = target.isDeclaredReadOnly()
+                    || location.mayOnlyRead()
+                    || target.modes().readsInReadOnlySession();
             SlotAllocator.Slot slot = cannotWrite ? SlotAllocator.noSlot() : claimSlot(scope, location);
             try {
                 return EarlyPrepareBranch.begin(
@@ -128,7 +129,7 @@ final class BranchOpener {
             return work;
         } catch (SQLException | RuntimeException e) {
             try {
-                target.rollBackUnheldMark();
+                target.profiles().rollBackUnheldMark();
             } catch (SQLException lost) {
                 e.addSuppressed(lost);
             }

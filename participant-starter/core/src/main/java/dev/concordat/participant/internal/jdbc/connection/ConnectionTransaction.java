@@ -102,11 +102,11 @@ final class ConnectionTransaction {
             state = new ConnectionState.Unenlisted(false, scope);
         }
         guard.disable();
-        target.beginSingleStatement();
+        target.modes().beginSingleStatement();
         try {
             return beginHeld(scope, location);
         } catch (SQLException | RuntimeException e) {
-            target.endSingleStatement();
+            target.modes().endSingleStatement();
             throw e;
         }
     }
@@ -119,7 +119,7 @@ final class ConnectionTransaction {
                 target.switchToLazyConnection();
             }
         } finally {
-            target.endSingleStatement();
+            target.modes().endSingleStatement();
         }
     }
 
@@ -167,7 +167,7 @@ final class ConnectionTransaction {
             }
             snapshot.beforeSetAutoCommit(on);
         } catch (SQLException | RuntimeException e) {
-            target.restoreOnClose();
+            target.closer().restoreOnClose();
             throw e;
         }
         target.borrowed().setAutoCommit(on);
@@ -231,13 +231,13 @@ final class ConnectionTransaction {
             guard.resetBeforeClose();
         } finally {
             onConnectionLost();
-            target.close();
+            target.closer().close();
         }
     }
 
     /** Leaves an early branch, so that the rest of the local transaction can join the held one. */
     void leaveBranch() throws SQLException {
-        if (left == null && target.hasOpenStatements() && target.isDeclaredReadOnly()) {
+        if (left == null && target.use().hasOpenStatements() && target.isDeclaredReadOnly()) {
             target.retire();
             left = branch();
             state = state.unenlisted();

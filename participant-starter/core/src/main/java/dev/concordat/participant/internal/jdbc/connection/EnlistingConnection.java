@@ -55,7 +55,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
                 enlistment,
                 (locks, setUp) -> FilterBypass.wrap(
                         replacements.get(locks, fetched -> setUp.applyTo(FilterBypass.wrap(fetched)))));
-        UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target::expectRejection);
+        UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target.closer()::expectRejection);
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
@@ -93,8 +93,8 @@ public final class EnlistingConnection extends InterceptingConnection implements
     /** {@code profiles} and {@code pool} are null unless the connection comes from such a pool, with the pool's login. */
     void onBorrow(BooleanSupplier returnsToPool, @Nullable PoolProfiles profiles, @Nullable DirectPool pool) {
         target.route().setPool(profiles, pool);
-        target.setReturnsToPool(returnsToPool);
-        target.onUse();
+        target.closer().setReturnsToPool(returnsToPool);
+        target.closer().onUse();
     }
 
     /** Takes over the variables that earlier connections of the call have left, and leaves its own to {@code later}. */
@@ -146,7 +146,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     private void leaveVariables() throws SQLException {
         Map<String, String> left = target.variables().close();
         if (!left.isEmpty()) {
-            target.restoreOnClose();
+            target.closer().restoreOnClose();
             laterConnections.accept(left);
             target.variables().passToLaterCalls(this);
         }
@@ -162,13 +162,13 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void setReadOnly(boolean enabled) throws SQLException {
         transaction.snapshot().endImplicit();
-        target.setReadOnly(enabled);
+        target.modes().setReadOnly(enabled, target.use().isUnwrapped());
     }
 
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
         transaction.snapshot().endImplicit();
-        target.setTransactionIsolation(level);
+        target.modes().setTransactionIsolation(level);
     }
 
     @Override
@@ -316,7 +316,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
             throws SQLException {
-        target.onUse();
+        target.closer().onUse();
         SnapshotStatements snapshot = transaction.snapshot().sessionStatements();
         if (snapshot != null) {
             return snapshot.wrap(type, this, factory.create(snapshot.session().connection()), sql);

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
-import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,6 +43,7 @@ public final class OutsideWrites {
     private final Mode mode;
     private final CallSites sites;
     private final ContextlessWork contextless;
+    private final TransactionWarnings transactionWarnings;
     private final WarnOnce warned;
     private final WarnOnce hourlyWarnings;
     private final ExpiringCache<String, Long> commitCounts;
@@ -54,6 +54,7 @@ public final class OutsideWrites {
         this.contextless = contextless;
         this.mode = mode;
         this.sites = sites;
+        this.transactionWarnings = new TransactionWarnings(sites, nanos);
         this.warned = new WarnOnce(nanos);
         this.hourlyWarnings = new WarnOnce(Duration.ofHours(1), nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
@@ -66,6 +67,11 @@ public final class OutsideWrites {
 
     ContextlessWork contextless() {
         return contextless;
+    }
+
+    /** Returns the warnings about work inside a global transaction, which name call sites in the same way. */
+    TransactionWarnings transactionWarnings() {
+        return transactionWarnings;
     }
 
     /** Whether the session has to be read-only. */
@@ -115,51 +121,6 @@ public final class OutsideWrites {
         commitCounts.put(key, count);
         if (Long.bitCount(count) == 1 && driver.hasWritten(connection)) {
             warn(site, strictModeRejects);
-        }
-    }
-
-    /** Called before an auto-commit statement whose global transaction holds another connection open. */
-    void onStatementOutsideConversation() {
-        String site = sites.find();
-        if (warned.tryAcquire("conversation " + site)) {
-            LOG.warn(
-                    "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), or set concordat.single-transaction=true at the initiator, at={}",
-                    site);
-        }
-    }
-
-    /** Called when a transaction uses a database in which it has prepared a write. */
-    void onReturnToPreparedWrite() {
-        String site = sites.find();
-        if (warned.tryAcquire("prepared " + site)) {
-            LOG.warn(
-                    "A global transaction returns to a database in which it has prepared a write, which it can neither see nor"
-                            + " change. Set concordat.single-transaction=true in the service that begins it, at={}",
-                    site);
-        }
-    }
-
-    /** Called after a write in a {@code REQUIRES_NEW} transaction whose meaning the service has not chosen. */
-    void onRequiresNewWrite(LocalTransactions.LocalTransaction transaction) {
-        String name = transaction.execution().getTransactionName();
-        String site = name.isEmpty() ? sites.find() : name;
-        if (warned.tryAcquire("requires-new " + site)) {
-            LOG.warn(
-                    "A REQUIRES_NEW transaction writes during a global one, and whether it survives an abort depends on where"
-                            + " it is called. Set concordat.participant.requires-new to independent or join, survives={}, at={}",
-                    transaction.isIndependent(),
-                    site);
-        }
-    }
-
-    void onEnlistedWriteAfterRollback() {
-        String site = sites.find();
-        if (warned.tryAcquire("after rollback " + site)) {
-            LOG.warn(
-                    "A TransactionSynchronization writes after a rollback while its global transaction has other work in this"
-                            + " service, so an abort or a failed call undoes the write. To keep it, write in a"
-                            + " @TransactionalEventListener(phase = AFTER_ROLLBACK) or with REQUIRES_NEW, at={}",
-                    site);
         }
     }
 

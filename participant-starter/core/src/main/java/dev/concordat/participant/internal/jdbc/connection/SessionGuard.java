@@ -42,6 +42,10 @@ final class SessionGuard {
         return attachment;
     }
 
+    boolean isLazy() {
+        return attachment instanceof Attachment.Lazy;
+    }
+
     /** Records that the application's own connection is borrowed only when it is used. */
     void defer(SqlRules rulesOfPool) {
         attachment = new Attachment.Lazy(() -> {}, attachment);

@@ -57,13 +57,15 @@ final class StatementFacts implements StatementPlan.Facts {
                 transaction.state().unenlisted().declared()
                         || LocalTransactions.innermost().isPresent()
                         || TransactionSynchronizationManager.isActualTransactionActive();
-            case DECLARED_READ_ONLY -> target.isDeclaredReadOnly() || target.readsInReadOnlySession();
+            case DECLARED_READ_ONLY ->
+                target.isDeclaredReadOnly() || target.modes().readsInReadOnlySession();
             case INDEPENDENT_WORK -> detector.isIndependent();
             case LIBRARY_CALLER -> enlistment.independentPackages().isCaller();
             case AFTER_ROLLBACK -> detector.followsRollback(scope(), target.current());
             case QUERY -> !writes && (sql == null || target.rules().isPlainQuery(sql, enlistment::stores));
             case CHANGES_SESSION -> sql != null && changesSession(target.rules().traits(sql));
-            case SETS_UP_SESSION -> variableChange().standalone() && !target.isUnwrapped() && isBetweenTransactions();
+            case SETS_UP_SESSION ->
+                variableChange().standalone() && !target.use().isUnwrapped() && isBetweenTransactions();
             case MAY_SET_UP_SESSION -> sql == null && isBetweenTransactions();
             case TAKES_LOCK ->
                 sql != null
@@ -77,14 +79,14 @@ final class StatementFacts implements StatementPlan.Facts {
             case CALLED_BACK_ELSEWHERE -> enlistment.undecidedWork().hasCalledBackElsewhere(scope());
             case HELD_ELSEWHERE ->
                 location() instanceof Location.Found found && found.isHeldElsewhere(scope().transaction());
-            case READS_CONFLICT -> target.detectsReadConflicts();
+            case READS_CONFLICT -> target.modes().detectsReadConflicts();
             case PRIMARY ->
                 location() instanceof Location.Found found
                         && !found.mayOnlyRead()
                         && !found.metadata().standby();
             case REPLICA -> location() instanceof Location.Found found && found.isReplica();
             case READ_ONLY_ACCOUNT -> location() instanceof Location.Found found && found.mayOnlyRead();
-            case READ_ONLY_POOL -> target.isFromReadOnlyPool();
+            case READ_ONLY_POOL -> target.modes().isFromReadOnlyPool();
             case RESERVE_POOL -> !enlistment.beginsHeld();
             case AUTO_COMMIT_WRITES_ALLOWED -> !enlistment.blocksAutoCommitWrites();
         };

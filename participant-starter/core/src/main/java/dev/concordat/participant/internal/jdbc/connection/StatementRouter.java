@@ -73,7 +73,7 @@ final class StatementRouter {
     }
 
     void beforeSavepoint() throws SQLException {
-        target.onUse();
+        target.closer().onUse();
         if (transaction.snapshot().sessionStatements() == null) {
             route(Operation.SAVEPOINT, null);
         }
@@ -108,7 +108,7 @@ final class StatementRouter {
 
     /** Sets up the branch or the read-only guard now, because further work may bypass the wrapper. */
     void beforeUnwrap() throws SQLException {
-        target.markUnwrapped();
+        target.use().markUnwrapped();
         transaction.snapshot().markUnwrapped();
         route(Operation.UNWRAP, null);
         if (transaction.state() instanceof ConnectionState.Held held) {
@@ -129,7 +129,7 @@ final class StatementRouter {
 
     /** {@code sql} is the text that is sent next, if there is one and it is known. */
     private Access route(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
-        target.onUse();
+        target.closer().onUse();
         transaction.snapshot().leaveEarlierRead();
         return switch (StatementPlan.decide(operation, facts)) {
             case UNDECIDED -> setUp(facts, sql, () -> {});
@@ -176,7 +176,7 @@ final class StatementRouter {
     /** First records SQL that may change the application's own session, which another one then cannot replace. */
     private Access setUp(StatementFacts facts, @Nullable String sql, Sql.Action action) throws SQLException {
         if (sql != null && !facts.test(Fact.IN_HELD_WORK)) {
-            target.recordStatement(sql);
+            target.use().recordStatement(sql);
             if (transaction.branch() == null
                     && facts.test(Fact.CONVERSATION)
                     && guard.rules().traits(sql).variableChange().opaque()) {

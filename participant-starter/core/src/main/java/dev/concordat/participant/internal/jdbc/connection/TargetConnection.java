@@ -16,16 +16,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.support.JdbcUtils;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The connection to which an {@link EnlistingConnection} forwards. In a conversation, it switches between the
@@ -36,30 +28,13 @@ final class TargetConnection implements ApplicationConnection {
     private final SessionGuard guard;
     private final BranchEnlistment enlistment;
     private final Replacements replacements;
-    private final EarlierStatements statements = new EarlierStatements();
     private final ConnectionRoute route;
     private final SessionLocks locks;
     private final ConnectionVariables variables;
-    private final Set<Statement> openStatements = Collections.newSetFromMap(new IdentityHashMap<>(2));
-
-    /** Connections that are no longer used, but whose result sets the application may still read. */
-    private final List<BorrowedConnection> retired = new ArrayList<>(0);
-
-    private boolean readOnlyRequested;
-    private boolean unwrapped;
-    private boolean restoreOnClose;
-    private BooleanSupplier returnsToPool = () -> false;
-    private boolean mayBeRejected;
-
-    /** The session that may have a held transaction's mark, until that transaction takes the connection over. */
-    private @Nullable DriverView marked;
-
-    private Unit unit = Unit.TRANSACTION;
-
-    /** The pool's isolation level, once the application has set one, and the level that it has set instead. */
-    private int initialIsolation;
-
-    private int requestedIsolation;
+    private final ConnectionModes modes;
+    private final ProfileReader profiles;
+    private final SessionUse use;
+    private final ConnectionCloser closer;
 
     /** Supplies a lazy connection, which prefers a session that has the application's locks to one of the pool. */
     @FunctionalInterface
@@ -73,17 +48,14 @@ final class TargetConnection implements ApplicationConnection {
         void applyTo(Connection fetched) throws SQLException;
     }
 
-    /** What the connection's work in a held transaction consists of. */
-    private enum Unit {
-        TRANSACTION,
-        STATEMENT,
-        AUTO_COMMIT_STATEMENT
-    }
-
     TargetConnection(SessionGuard guard, BranchEnlistment enlistment, Replacements replacements) {
         this.route = new ConnectionRoute(enlistment);
         this.locks = new SessionLocks(guard, route, enlistment);
         this.variables = new ConnectionVariables(guard, route, enlistment);
+        this.modes = new ConnectionModes(guard, route, enlistment.readConflicts());
+        this.profiles = new ProfileReader(guard, route, modes, enlistment);
+        this.use = new SessionUse(guard);
+        this.closer = new ConnectionCloser(guard, locks);
         this.guard = guard;
         this.enlistment = enlistment;
         this.replacements = replacements;
@@ -93,15 +65,11 @@ final class TargetConnection implements ApplicationConnection {
     void switchToLazyConnection() throws SQLException {
         BorrowedConnection replacement = new BorrowedConnection(replacements.get(locks, this::setUp));
         route.applyTo(replacement);
-        replacement.setAutoCommit(unit == Unit.AUTO_COMMIT_STATEMENT);
-        replacement.setReadOnly(readOnlyRequested);
-        if (requestedIsolation != 0) {
-            replacement.setTransactionIsolation(requestedIsolation);
-        }
+        modes.applyTo(replacement);
         guard.switchTo(
                 replacement,
                 new Attachment.Lazy(() -> route.requireSame(replacement.connection()), new Attachment.Replacement()));
-        openStatements.clear();
+        use.onReplacement();
     }
 
     private void setUp(Connection fetched) throws SQLException {
@@ -125,10 +93,6 @@ final class TargetConnection implements ApplicationConnection {
         return variables.values();
     }
 
-    boolean isUnwrapped() {
-        return unwrapped;
-    }
-
     /** Lets a connection that has not been borrowed yet join as an earlier one of its pool did. */
     void defer(DirectPool.Join join) {
         guard.defer(join.rules());
@@ -141,7 +105,7 @@ final class TargetConnection implements ApplicationConnection {
     }
 
     boolean isLazy() {
-        return guard.attachment() instanceof Attachment.Lazy;
+        return guard.isLazy();
     }
 
     private boolean isOwn() {
@@ -156,33 +120,33 @@ final class TargetConnection implements ApplicationConnection {
         return route;
     }
 
-    /** Records a statement whose results keep the connection from returning to its pool. */
+    ConnectionModes modes() {
+        return modes;
+    }
+
+    ProfileReader profiles() {
+        return profiles;
+    }
+
+    SessionUse use() {
+        return use;
+    }
+
     void onOpen(Statement statement) {
-        if (!(guard.attachment() instanceof Attachment.Held)) {
-            openStatements.add(statement);
-        }
+        use.onOpen(statement);
     }
 
     void onClose(Statement statement) {
-        openStatements.remove(statement);
+        use.onClose(statement);
     }
 
-    boolean hasOpenStatements() {
-        return !openStatements.isEmpty();
-    }
-
-    /** Makes the next unit of work one statement, after which the connection keeps its auto-commit mode. */
-    void beginSingleStatement() throws SQLException {
-        unit = current().getAutoCommit() ? Unit.AUTO_COMMIT_STATEMENT : Unit.STATEMENT;
-    }
-
-    void endSingleStatement() {
-        unit = Unit.TRANSACTION;
+    ConnectionCloser closer() {
+        return closer;
     }
 
     @Override
     public boolean isSingleStatement() {
-        return unit != Unit.TRANSACTION;
+        return modes.isSingleStatement();
     }
 
     /** If a conversation takes the connection over, the application's reset will reach only the replacement. */
@@ -192,71 +156,20 @@ final class TargetConnection implements ApplicationConnection {
         }
     }
 
-    void setTransactionIsolation(int level) throws SQLException {
-        if (initialIsolation == 0) {
-            initialIsolation = borrowed().initialIsolation();
-        }
-        borrowed().setTransactionIsolation(level);
-        requestedIsolation = level == initialIsolation ? 0 : level;
-    }
-
-    boolean detectsReadConflicts() throws SQLException {
-        return enlistment.readConflicts().areDetected(guard, requestedIsolation);
-    }
-
-    /** Whether a read-only Spring transaction has a session that is read-only by default. A lazy proxy then omits {@code setReadOnly}. */
-    boolean readsInReadOnlySession() throws SQLException {
-        return TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                && enlistment
-                        .readConflicts()
-                        .defaults(guard, requestedIsolation)
-                        .readOnly();
-    }
-
-    /** Whether the connection is read-only without the application's request. */
-    boolean isFromReadOnlyPool() throws SQLException {
-        return route.hasReadOnlyPool() || (!readOnlyRequested && isDeclaredReadOnly());
-    }
-
-    /** Spring sets no level that the connection seems to have already. */
     @Override
     public int requestedIsolation() {
-        Integer declared = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
-        return declared == null || isSingleStatement() ? requestedIsolation : declared;
+        return modes.requestedIsolation();
     }
 
     @Override
     public SessionProfile profile(TransactionId transaction) throws SQLException {
-        return profile(transaction, () -> guard.driver().profile(current()));
+        return profiles.read(transaction);
     }
 
     @Override
     public SessionProfile profileBeforeHolding(TransactionId transaction, String mark, Duration timeLeft)
             throws SQLException {
-        return profile(transaction, () -> {
-            DriverView driver = guard.driver();
-            marked = driver.state() == DriverView.State.IDLE ? driver : null;
-            return driver.profileBeforeHolding(current(), transaction, mark, timeLeft);
-        });
-    }
-
-    /** Ends a transaction that {@link #profileBeforeHolding} has begun in vain. The pool does not know of it. */
-    void rollBackUnheldMark() throws SQLException {
-        DriverView driver = marked;
-        marked = null;
-        if (driver != null && driver.state() != DriverView.State.IDLE) {
-            driver.rollBack();
-        }
-    }
-
-    private SessionProfile profile(TransactionId transaction, BorrowedConnection.Work<SessionProfile> query)
-            throws SQLException {
-        return route.profile(transaction, () -> {
-            Map<String, String> settings = enlistment.readDeclaredSettings(current());
-            SessionProfile profile = query.run().withSettings(settings);
-            route.recordDefaultIsolation(requestedIsolation == 0 ? profile.isolation() : initialIsolation);
-            return requestedIsolation() == 0 ? profile : profile.withoutIsolation();
-        });
+        return profiles.readBeforeHolding(transaction, mark, timeLeft);
     }
 
     /** Finds the database of the physical connection. */
@@ -273,67 +186,13 @@ final class TargetConnection implements ApplicationConnection {
         return guard.rules();
     }
 
-    void setReadOnly(boolean on) throws SQLException {
-        readOnlyRequested = on;
-        guard.setReadOnly(on, unwrapped);
-    }
-
-    /** Records that the application's attempt to reset the connection has failed here. */
-    void restoreOnClose() {
-        restoreOnClose = true;
-    }
-
-    /** Sets the check of whether closing the connection returns it to a pool. A shared connection must not be reset. */
-    void setReturnsToPool(BooleanSupplier check) {
-        returnsToPool = check;
-    }
-
-    /**
-     * Makes {@link #close} undo the settings that the application has not reset. A rejection is unchecked, so it may skip
-     * that reset, and Tomcat's pool would keep auto-commit off.
-     */
-    void expectRejection() {
-        mayBeRejected = true;
-    }
-
-    /** Calls {@link #expectRejection} in a global transaction or a consistent read. */
-    void onUse() {
-        if (BranchScope.current().isPresent()) {
-            expectRejection();
-        }
-    }
-
-    /** Closes the connection. Undoing its own changes is otherwise left to the application and its pool. */
-    void close() throws SQLException {
-        retired.forEach(connection -> JdbcUtils.closeConnection(connection.view()));
-        retired.clear();
-        locks.close();
-        if (restoreOnClose
-                || borrowed().lockingSession() != null
-                || (mayBeRejected && borrowed().isChanged() && returnsToPool.getAsBoolean())) {
-            borrowed().close();
-        } else {
-            current().close();
-        }
-    }
-
-    /** Records that statements may bypass the wrapper from now on. */
-    void markUnwrapped() {
-        unwrapped = true;
-    }
-
-    /** Records SQL that may run on the application's own connection. */
-    void recordStatement(String sql) {
-        statements.add(sql);
-    }
-
     /** Whether another connection of the pool would serve the application equally. */
     boolean isReplaceable() throws SQLException {
-        return !unwrapped
-                && openStatements.isEmpty()
+        return !use.isUnwrapped()
+                && !use.hasOpenStatements()
                 && guard.driver().state() == DriverView.State.IDLE
                 && !session().survivesCloseOf(borrowed())
-                && !statements.mayHaveChangedSession(guard.driver().rules());
+                && !use.mayHaveChangedSession(guard.driver().rules());
     }
 
     @Override
@@ -352,14 +211,14 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public void transferOwnership() throws SQLException {
-        marked = null;
+        profiles.markHeld();
         BorrowedConnection own = borrowed();
         boolean inTransaction = guard.driver().state() == DriverView.State.OPEN;
         if (isSingleStatement()) {
             own.setAutoCommit(false);
         }
         replace();
-        if (readOnlyRequested) {
+        if (modes.isDeclaredReadOnly()) {
             // Later work may write. The mode cannot change inside a transaction, such as one that setSchema has opened.
             if (inTransaction) {
                 own.connection().commit();
@@ -378,27 +237,27 @@ final class TargetConnection implements ApplicationConnection {
             // The calls that would undo this will reach the replacement.
             borrowed().markUnrestorable();
         }
-        readOnlyRequested = isDeclaredReadOnly();
+        modes.capture();
         switchToLazyConnection();
     }
 
     @Override
     public boolean isDeclaredReadOnly() throws SQLException {
-        return isLazy() ? readOnlyRequested : guard.driver().isReadOnly(guard.connection());
+        return modes.isDeclaredReadOnly();
     }
 
     @Override
     public void returnToPool() throws SQLException {
-        rollBackUnheldMark();
+        profiles.rollBackUnheldMark();
         BorrowedConnection own = borrowed();
         DriverView.State state =
                 isLazy() ? DriverView.State.IDLE : guard.driver().state();
         boolean inTransaction = state == DriverView.State.OPEN || state == DriverView.State.FAILED;
         boolean written = inTransaction && hasWritten(own.connection());
-        boolean inUse = !written && !openStatements.isEmpty();
+        boolean inUse = !written && use.hasOpenStatements();
         replace();
         if (inUse) {
-            retired.add(own);
+            closer.retire(own);
         } else {
             own.close();
         }
@@ -409,11 +268,11 @@ final class TargetConnection implements ApplicationConnection {
         }
     }
 
-    /** Continues without the current connection, which stays as it is until {@link #close}. */
+    /** Continues without the current connection, which stays as it is until the application closes its own. */
     void retire() throws SQLException {
         BorrowedConnection own = borrowed();
         replace();
-        retired.add(own);
+        closer.retire(own);
     }
 
     private boolean hasWritten(Connection connection) {

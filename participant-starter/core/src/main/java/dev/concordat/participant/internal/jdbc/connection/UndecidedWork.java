@@ -66,7 +66,7 @@ final class UndecidedWork {
                 && !scope.rules().singleTransaction()
                 && SagaContext.of(scope).isEmpty()
                 && !LocalWorkResolver.isBookkeeping()) {
-            outsideWrites.get().onReturnToPreparedWrite();
+            outsideWrites.get().transactionWarnings().onReturnToPreparedWrite();
         }
     }
 

@@ -64,6 +64,10 @@ final class UnenlistedWork {
         return enlistment.outsideWrites().contextless();
     }
 
+    private TransactionWarnings warnings() {
+        return enlistment.outsideWrites().transactionWarnings();
+    }
+
     private boolean isContextless() {
         if (!contextlessWork().isPossible()) {
             return false;
@@ -91,7 +95,7 @@ final class UnenlistedWork {
         if (sql != null
                 && !scope.rules().joinsEveryStatement()
                 && enlistment.undecidedWork().isHeld(scope)) {
-            enlistment.outsideWrites().onStatementOutsideConversation();
+            warnings().onStatementOutsideConversation();
         }
         if (enlistment.blocksAutoCommitWrites()) {
             if (sql != null) {
@@ -115,16 +119,14 @@ final class UnenlistedWork {
     /** Logs a write in a {@code REQUIRES_NEW} transaction, whether or not that is a branch, while its meaning is not chosen. */
     void warnOfRequiresNew(boolean written, @Nullable String sql) throws SQLException {
         if (LocalTransactions.currentWrites() == RequiresNew.Writes.LOGGED && seemsToWrite(written, sql)) {
-            enlistment
-                    .outsideWrites()
-                    .onRequiresNewWrite(LocalTransactions.innermost().orElseThrow());
+            warnings().onRequiresNewWrite(LocalTransactions.innermost().orElseThrow());
         }
     }
 
     /** Logs a synchronization's write after a rollback that has joined a branch instead of committing independently. */
     void warnIfAfterRollback(boolean written, @Nullable String sql) throws SQLException {
         if (LocalTransactions.isAfterRollback() && seemsToWrite(written, sql)) {
-            enlistment.outsideWrites().onEnlistedWriteAfterRollback();
+            warnings().onEnlistedWriteAfterRollback();
         }
     }
 
