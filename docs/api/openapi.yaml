@@ -227,6 +227,13 @@ paths:
         \ are then requested together. A commit that still lacks a vote after 200\
         \ ms gets 503 votes-pending, and must be sent alone. Roles: client, operator."
       operationId: commits
+      parameters:
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
+        schema:
+          type: string
       requestBody:
         content:
           application/json:
@@ -926,6 +933,13 @@ paths:
         \ last first. The default timeout is PT60S, and the maximum is max-saga-lifetime.\
         \ Roles: client, operator."
       operationId: beginSaga
+      parameters:
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
+        schema:
+          type: string
       requestBody:
         content:
           application/json:
@@ -981,6 +995,12 @@ paths:
       - name: id
         in: path
         required: true
+        schema:
+          type: string
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
         schema:
           type: string
       requestBody:
@@ -1136,6 +1156,13 @@ paths:
         \ the context of the response as the header Concordat-Transaction with each\
         \ call to a service. Roles: client, operator."
       operationId: begin
+      parameters:
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
+        schema:
+          type: string
       requestBody:
         content:
           application/json:
@@ -1193,6 +1220,12 @@ paths:
       - name: id
         in: path
         required: true
+        schema:
+          type: string
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
         schema:
           type: string
       requestBody:
@@ -1345,6 +1378,12 @@ paths:
         required: true
         schema:
           type: string
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
+        schema:
+          type: string
       requestBody:
         content:
           application/json:
@@ -1376,6 +1415,12 @@ paths:
       - name: id
         in: path
         required: true
+        schema:
+          type: string
+      - name: Concordat-Origin
+        in: header
+        description: "The transaction's name and the service that began it, such as\
+          \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
         schema:
           type: string
       requestBody:
@@ -1704,12 +1749,19 @@ components:
           type: string
         name:
           type: string
+        initiator:
+          type: string
+          description: "The service that began the transaction, if it is known"
         status:
           $ref: "#/components/schemas/TransactionStatus"
         decision:
           $ref: "#/components/schemas/Decision"
         reason:
           $ref: "#/components/schemas/AbortReason"
+        cause:
+          type: string
+          description: "What went wrong, in one sentence for people. Present with\
+            \ reason"
         createdAt:
           type: string
           format: date-time
@@ -2366,12 +2418,19 @@ components:
           type: string
         name:
           type: string
+        initiator:
+          type: string
+          description: "The service that began the transaction, if it is known"
         status:
           $ref: "#/components/schemas/TransactionStatus"
         decision:
           $ref: "#/components/schemas/Decision"
         reason:
           $ref: "#/components/schemas/AbortReason"
+        cause:
+          type: string
+          description: "What went wrong, in one sentence for people. Present with\
+            \ reason"
         createdAt:
           type: string
           format: date-time
@@ -3325,12 +3384,19 @@ components:
           type: string
         name:
           type: string
+        initiator:
+          type: string
+          description: "The service that began the transaction, if it is known"
         status:
           $ref: "#/components/schemas/TransactionStatus"
         decision:
           $ref: "#/components/schemas/Decision"
         reason:
           $ref: "#/components/schemas/AbortReason"
+        cause:
+          type: string
+          description: "What went wrong, in one sentence for people. Present with\
+            \ reason"
         createdAt:
           type: string
           format: date-time

@@ -53,6 +53,7 @@ final class DeliveryTerm {
             case Effect.DeliverNow deliver -> plan.deliverNow(deliver.delivery(), now);
             case Effect.Completed completed ->
                 plan.forget(completed.transaction().id());
+            case Effect.OriginAdded named -> {}
             case Effect.Forgotten forgotten -> plan.forget(forgotten.transaction());
             case Effect.ParticipantUnreachable reported -> {}
             case Effect.ParticipantReachable reported -> {}

@@ -86,6 +86,8 @@ public final class HistoryQueue implements LogObserver {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Completed completed) {
                 add(completed.transaction());
+            } else if (effect instanceof Effect.OriginAdded named) {
+                add(named.transaction());
             } else if (effect instanceof Effect.OperatorActed action) {
                 add(OperatorAction.of(action));
             }

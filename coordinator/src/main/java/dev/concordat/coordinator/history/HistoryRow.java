@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.history;
 
+import dev.concordat.coordinator.rest.TransactionDetails;
 import dev.concordat.coordinator.rest.ViewMapper;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Finished;
-import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +23,16 @@ record HistoryRow(
         List<String> participants,
         @Nullable String owner,
         int rank,
-        TransactionView view) {
+        TransactionDetails view) {
 
     private static final int RANK_FINISHED = 2;
     private static final int RANK_COMPLETE = 1;
 
+    /** The origin of an abort may arrive after the row was written. */
+    private static final int RANK_WITH_ORIGIN = 4;
+
     static HistoryRow of(Decided transaction, ViewMapper viewMapper) {
-        TransactionView view = viewMapper.of(transaction);
+        TransactionDetails view = viewMapper.of(transaction);
         return new HistoryRow(
                 view.transaction(),
                 view.name(),
@@ -43,9 +46,16 @@ record HistoryRow(
                         .distinct()
                         .toList(),
                 transaction.header().owner(),
-                (transaction instanceof Finished ? RANK_FINISHED : 0)
-                        + (transaction.timeline().isSummary() ? 0 : RANK_COMPLETE),
+                rankOf(transaction),
                 view);
+    }
+
+    private static int rankOf(Decided transaction) {
+        int rank = (transaction instanceof Finished ? RANK_FINISHED : 0)
+                + (transaction.timeline().isSummary() ? 0 : RANK_COMPLETE);
+        return rank == RANK_FINISHED + RANK_COMPLETE && transaction.header().initiator() != null
+                ? RANK_WITH_ORIGIN
+                : rank;
     }
 
     /** Returns a minimal copy, for when the database rejects the row's text values. */
@@ -58,13 +68,15 @@ record HistoryRow(
                 endedAt,
                 List.of(),
                 owner,
-                rank & ~RANK_COMPLETE,
-                new TransactionView(
+                rank < RANK_FINISHED ? 0 : RANK_FINISHED,
+                new TransactionDetails(
                         id,
+                        null,
                         null,
                         status,
                         view.decision(),
                         reason,
+                        null,
                         view.createdAt(),
                         null,
                         view.decidedAt(),

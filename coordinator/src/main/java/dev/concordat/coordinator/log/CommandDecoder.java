@@ -2,6 +2,7 @@ package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.log.wire.BranchSpecRecord;
 import dev.concordat.coordinator.log.wire.CommandRecord;
+import dev.concordat.coordinator.log.wire.OriginRecord;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -9,6 +10,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.util.List;
 
 /** Decodes the commands of a log entry. A kind unknown to this version is an error and is never skipped (S18). */
@@ -64,7 +66,8 @@ final class CommandDecoder {
                 ValueCodec.decode(from.getTimeout()),
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.getSaga(),
-                from.hasTicketHash() ? from.getTicketHash() : null);
+                from.hasTicketHash() ? from.getTicketHash() : null,
+                from.hasOrigin() ? decode(from.getOrigin()) : null);
     }
 
     private static Command decode(CommandRecord.Enlist from) {
@@ -81,7 +84,8 @@ final class CommandDecoder {
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasOperator() ? from.getOperator() : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
-                from.hasCalls() ? from.getCalls() : null);
+                from.hasCalls() ? from.getCalls() : null,
+                from.hasOrigin() ? decode(from.getOrigin()) : null);
     }
 
     private static Command decode(CommandRecord.DecideAbort from) {
@@ -92,7 +96,8 @@ final class CommandDecoder {
                 decode(from.getBranchesList()),
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasOperator() ? from.getOperator() : null,
-                from.hasTrace() ? TraceParent.parse(from.getTrace()) : null);
+                from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
+                from.hasOrigin() ? decode(from.getOrigin()) : null);
     }
 
     private static Command decode(CommandRecord.AbortIfExpired from) {
@@ -100,7 +105,14 @@ final class CommandDecoder {
     }
 
     private static Command decode(CommandRecord.InquireExpired from) {
-        return new Command.InquireExpired(new TransactionId(from.getTransaction()), new BranchId(from.getBranch()));
+        return new Command.InquireExpired(
+                new TransactionId(from.getTransaction()),
+                new BranchId(from.getBranch()),
+                from.hasOrigin() ? decode(from.getOrigin()) : null);
+    }
+
+    private static Origin decode(OriginRecord from) {
+        return new Origin(ValueCodec.intern(from.getInitiator()), ValueCodec.intern(from.getName()));
     }
 
     private static Command decode(CommandRecord.Acknowledge from) {

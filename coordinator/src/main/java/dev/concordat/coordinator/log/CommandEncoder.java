@@ -2,8 +2,10 @@ package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.log.wire.BranchSpecRecord;
 import dev.concordat.coordinator.log.wire.CommandRecord;
+import dev.concordat.coordinator.log.wire.OriginRecord;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.protocol.internal.Origin;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +56,7 @@ final class CommandEncoder {
                 .setSaga(from.saga());
         Optional.ofNullable(from.name()).ifPresent(builder::setName);
         Optional.ofNullable(from.ticketHash()).ifPresent(builder::setTicketHash);
+        Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
         Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();
     }
@@ -74,6 +77,7 @@ final class CommandEncoder {
         Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
         Optional.ofNullable(from.trace()).map(Object::toString).ifPresent(builder::setTrace);
         Optional.ofNullable(from.calls()).ifPresent(builder::setCalls);
+        Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
         return builder.build();
     }
 
@@ -83,6 +87,7 @@ final class CommandEncoder {
                 .setReason(ValueCodec.encode(from.reason()))
                 .addAllBranches(encode(from.branches()));
         Optional.ofNullable(from.text()).ifPresent(builder::setText);
+        Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
         Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(from.operator()).ifPresent(builder::setOperator);
         Optional.ofNullable(from.trace()).map(Object::toString).ifPresent(builder::setTrace);
@@ -96,9 +101,17 @@ final class CommandEncoder {
     }
 
     private static CommandRecord.InquireExpired encode(Command.InquireExpired from) {
-        return CommandRecord.InquireExpired.newBuilder()
+        CommandRecord.InquireExpired.Builder builder = CommandRecord.InquireExpired.newBuilder()
                 .setTransaction(from.id().value())
-                .setBranch(from.branch().value())
+                .setBranch(from.branch().value());
+        Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
+        return builder.build();
+    }
+
+    private static OriginRecord encode(Origin from) {
+        return OriginRecord.newBuilder()
+                .setInitiator(from.initiator())
+                .setName(from.name())
                 .build();
     }
 

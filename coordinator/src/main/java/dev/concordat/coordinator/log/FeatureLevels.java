@@ -2,8 +2,10 @@ package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TraceParent;
+import dev.concordat.protocol.internal.Origin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}. Level 7 has
  * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
  * Level 9: the turns of a saga, and the rewind of log time. Level 10: tickets and the reported calls of plain REST callers.
+ * Level 11: the origin of a transaction, and a limit on the names in summaries.
  */
 public final class FeatureLevels {
 
@@ -39,13 +42,16 @@ public final class FeatureLevels {
     /** The level from which every leader collects the branches that commits have omitted. */
     public static final int UNLISTED_BRANCHES = 10;
 
+    /** The level required to write where a transaction began. */
+    public static final int ORIGINS = 11;
+
     private static final int FIRST = 1;
     private static final int HELD_BRANCHES = 2;
     private static final int REACHABILITY = 3;
     private static final int POLLING = 5;
     private static final int DOCUMENTS = 8;
     private static final int REWIND = 9;
-    private static final int NEWEST = 10;
+    private static final int NEWEST = 11;
 
     private FeatureLevels() {}
 
@@ -81,6 +87,10 @@ public final class FeatureLevels {
         return trace == null ? FIRST : TRACES;
     }
 
+    private static int neededBy(@Nullable Origin origin) {
+        return origin == null ? FIRST : ORIGINS;
+    }
+
     private static int neededBy(@Nullable String name) {
         return name == null ? FIRST : OWNERS;
     }
@@ -91,6 +101,7 @@ public final class FeatureLevels {
             case Command.Enlist enlist -> Math.max(neededBy(List.of(enlist.branch())), neededBy(enlist.owner()));
             case Command.DecideCommit decide ->
                 max(
+                        neededBy(decide.origin()),
                         decide.calls() == null ? FIRST : TICKETS,
                         neededBy(decide.branches()),
                         neededBy(decide.owner()),
@@ -98,6 +109,7 @@ public final class FeatureLevels {
                         neededBy(decide.trace()));
             case Command.DecideAbort decide ->
                 max(
+                        neededBy(decide.origin()),
                         decide.reason() == AbortReason.DEADLOCK ? LOCKS : FIRST,
                         neededBy(decide.branches()),
                         neededBy(decide.owner()),
@@ -105,6 +117,7 @@ public final class FeatureLevels {
                         neededBy(decide.trace()));
             case Command.Begin begin ->
                 max(
+                        neededBy(begin.origin()),
                         begin.ticketHash() == null ? FIRST : TICKETS,
                         begin.saga() ? SAGAS : FIRST,
                         neededBy(begin.owner()));
@@ -114,7 +127,7 @@ public final class FeatureLevels {
             case Command.Retry retry -> neededBy(retry.operator());
             case Command.RecordAction record -> OWNERS;
             case Command.AbortIfExpired other -> FIRST;
-            case Command.InquireExpired other -> FIRST;
+            case Command.InquireExpired inquiry -> neededBy(inquiry.origin());
             case Command.Acknowledge other -> FIRST;
             case Command.ReportHazard other -> FIRST;
             case Command.ReportFailure other -> FIRST;
@@ -127,7 +140,10 @@ public final class FeatureLevels {
             case Command.AnnounceNode other -> FIRST;
             case Command.ForgetNode other -> FIRST;
             case Command.RaiseLevel other -> FIRST;
-            case Command.Locking locking -> LOCKS;
+            case Command.Locking locking ->
+                locking.operation() instanceof LockOperation.AcquireForTransaction acquire
+                        ? max(LOCKS, neededBy(acquire.begin().origin()))
+                        : LOCKS;
             case Command.WriteDocument write -> DOCUMENTS;
             case Command.RewindTime rewind -> REWIND;
             case Command.AdvanceTime other -> FIRST;

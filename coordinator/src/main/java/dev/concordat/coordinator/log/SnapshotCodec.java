@@ -14,12 +14,14 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Outage;
+import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
 import dev.concordat.protocol.ParticipantName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +94,7 @@ public final class SnapshotCodec {
             SnapshotHeader header = header(next(checked));
             List<GlobalTransaction> transactions = new ArrayList<>();
             List<SummaryBlock> summaries = new ArrayList<>();
+            Map<Outline, Outline> outlines = new HashMap<>();
             List<Instance> instances = new ArrayList<>();
             Map<ParticipantName, Outage> outages = new TreeMap<>();
             List<ClusterNode> nodes = new ArrayList<>();
@@ -102,7 +105,7 @@ public final class SnapshotCodec {
                 SnapshotRecord record = next(checked);
                 switch (record.getKindCase()) {
                     case TRANSACTION -> transactions.add(TransactionDecoder.decode(record.getTransaction()));
-                    case ENDED -> summaries.add(TransactionDecoder.decode(record.getEnded()));
+                    case ENDED -> summaries.add(TransactionDecoder.decode(record.getEnded(), outlines));
                     case INSTANCE -> instances.add(decode(record.getInstance()));
                     case OUTAGE ->
                         outages.put(

@@ -27,6 +27,7 @@ import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.transaction.TransactionKind;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import java.util.Map;
 
 /** Decodes the transactions of a snapshot. A value unknown to this version is an error and is never skipped. */
 final class TransactionDecoder {
@@ -46,7 +47,8 @@ final class TransactionDecoder {
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
                 decode(from.getKind()),
-                from.getCalls());
+                from.getCalls(),
+                from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null);
         Branches branches = new Branches(ValueCodec.mapAll(from.getBranchesList(), TransactionDecoder::decode));
         Timeline timeline = new Timeline(ValueCodec.mapAll(from.getTimelineList(), TransactionDecoder::decode));
         return switch (from.getPhaseCase()) {
@@ -63,9 +65,10 @@ final class TransactionDecoder {
     /**
      * Decodes a block of summaries.
      *
+     * @param shared the outlines of the snapshot's earlier blocks, which this block reuses and extends
      * @throws UnreadableLogException if it contains an unknown value
      */
-    static SummaryBlock decode(EndedRecord from) {
+    static SummaryBlock decode(EndedRecord from, Map<Outline, Outline> shared) {
         long[] ids = from.getIdsList().stream().mapToLong(Long::longValue).toArray();
         long[] times = from.getTimesList().stream().mapToLong(Long::longValue).toArray();
         for (int i = 1; i < times.length; i += 2) {
@@ -75,7 +78,9 @@ final class TransactionDecoder {
                 ids,
                 times,
                 from.getKindsList().stream().mapToInt(Integer::intValue).toArray(),
-                from.getOutlinesList().stream().map(TransactionDecoder::decode).toList());
+                from.getOutlinesList().stream()
+                        .map(outline -> shared.computeIfAbsent(decode(outline), first -> first))
+                        .toList());
     }
 
     private static Outline decode(OutlineRecord from) {
@@ -87,7 +92,8 @@ final class TransactionDecoder {
                         .map(TransactionDecoder::decode)
                         .toList()),
                 decode(from.getKind()),
-                from.getCalls());
+                from.getCalls(),
+                from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null);
     }
 
     private static Active active(TransactionRecord.Active from, Header header, Branches branches, Timeline timeline) {

@@ -82,6 +82,7 @@ final class TransactionEncoder {
         OutlineRecord.Builder builder =
                 OutlineRecord.newBuilder().setKind(encode(outline.kind())).setCalls(outline.calls());
         Optional.ofNullable(outline.name()).ifPresent(builder::setName);
+        Optional.ofNullable(outline.initiator()).ifPresent(builder::setInitiator);
         Optional.ofNullable(outline.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(outline.reason()).map(ValueCodec::encode).ifPresent(builder::setReason);
         outline.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
@@ -91,6 +92,7 @@ final class TransactionEncoder {
     private static void addHeader(Header header, TransactionRecord.Builder builder) {
         builder.setId(header.id().value()).setKind(encode(header.kind())).setCalls(header.calls());
         Optional.ofNullable(header.name()).ifPresent(builder::setName);
+        Optional.ofNullable(header.initiator()).ifPresent(builder::setInitiator);
         Optional.ofNullable(header.deadline()).map(LogTime::millis).ifPresent(builder::setDeadlineMillis);
         Optional.ofNullable(header.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(header.trace()).map(Object::toString).ifPresent(builder::setTrace);

@@ -2,12 +2,14 @@ package dev.concordat.coordinator.openapi;
 
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.protocol.internal.OriginHeader;
 import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.media.IntegerSchema;
 import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.media.StringSchema;
+import io.swagger.v3.oas.models.parameters.HeaderParameter;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import io.swagger.v3.oas.models.security.SecurityRequirement;
 import io.swagger.v3.oas.models.security.SecurityScheme;
@@ -35,6 +37,10 @@ public final class ClientDescription implements OpenApiCustomizer {
             "releaseLockByQuery.name",
             "releaseLockByQuery.token",
             "releaseLock.token");
+
+    /** The operations that read {@link OriginHeader}. */
+    private static final Set<String> WITH_ORIGIN =
+            Set.of("begin", "commit", "commits", "abort", "beginSaga", "beginSagaWithId", "acquireTransactionLocks");
 
     private final Map<String, Method> handlers = new HashMap<>();
 
@@ -99,6 +105,13 @@ public final class ClientDescription implements OpenApiCustomizer {
         operation.setDescription(operation.getDescription() == null ? roles : operation.getDescription() + " " + roles);
         if (operation.getParameters() != null) {
             operation.getParameters().forEach(parameter -> describe(operation, parameter));
+        }
+        if (WITH_ORIGIN.contains(operation.getOperationId())) {
+            operation.addParametersItem(new HeaderParameter()
+                    .name(OriginHeader.NAME)
+                    .description("The transaction's name and the service that began it, such as"
+                            + " \"Orders.place\";initiator=\"orders\". A malformed value is ignored")
+                    .schema(new StringSchema()));
         }
     }
 

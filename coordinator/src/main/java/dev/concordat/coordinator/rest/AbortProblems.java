@@ -7,7 +7,6 @@ import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.internal.CallCount;
 import dev.concordat.protocol.internal.ReceiptsHeader;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Explains to a caller why its transaction is aborted. */
@@ -28,7 +27,8 @@ final class AbortProblems {
 
     /** Returns the problem for a request without a count, usually from an initiator that lists its branches. */
     static ProblemException of(GlobalTransaction aborted, AbortReason reason) {
-        return reportedCalls(aborted) > 0 || detailOf(aborted, reason).startsWith(REFUSED + CallCount.MISMATCH_PREFIX)
+        return reportedCalls(aborted) > 0
+                        || AbortCauses.detailOf(aborted, reason).startsWith(REFUSED + CallCount.MISMATCH_PREFIX)
                 ? forCalls(aborted, reason, null)
                 : problem(
                         aborted,
@@ -43,7 +43,7 @@ final class AbortProblems {
      * @param expected the count in its commit, or null for another request
      */
     static ProblemException forCalls(GlobalTransaction aborted, AbortReason reason, @Nullable Integer expected) {
-        String detail = detailOf(aborted, reason);
+        String detail = AbortCauses.detailOf(aborted, reason);
         String cause = detail.startsWith(REFUSED) ? detail.substring(REFUSED.length()) : cause(aborted, reason);
         String remedy =
                 expected != null && expected > 0 && expected == reportedCalls(aborted) ? REPEAT : " " + CALLS_DISCARDED;
@@ -78,31 +78,28 @@ final class AbortProblems {
     private static String cause(GlobalTransaction aborted, AbortReason reason) {
         return switch (reason) {
             case VOTE_REFUSED -> refusalOf(aborted);
-            case PARTICIPANT_UNREACHABLE -> "A participant could not be reached for its vote";
-            case PREPARE_TIMEOUT -> "A participant gave no usable vote in time";
+            case PARTICIPANT_UNREACHABLE ->
+                subject(AbortCauses.unreachableParticipant(aborted)) + " could not be reached for its vote";
+            case PREPARE_TIMEOUT -> subject(AbortCauses.silentParticipants(aborted)) + " gave no usable vote in time";
             case DEADLINE_PASSED -> "Its deadline had passed";
             case REQUESTED -> "An abort was requested earlier";
             case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit";
-            case DEADLOCK -> "It was chosen as the victim of a " + detailOf(aborted, reason);
+            case DEADLOCK -> "It was chosen as the victim of a " + AbortCauses.detailOf(aborted, reason);
         };
     }
 
     /** Includes the cause, by which a client knows whether the work can be retried. A mismatch of receipts keeps its prefix. */
     private static String refusalOf(GlobalTransaction aborted) {
-        String detail = detailOf(aborted, AbortReason.VOTE_REFUSED);
+        String detail = AbortCauses.detailOf(aborted, AbortReason.VOTE_REFUSED);
+        String refuser = subject(AbortCauses.refusingParticipants(aborted));
         if (!detail.startsWith(REFUSED)) {
-            return "A participant refused";
+            return refuser + " refused";
         }
         String cause = detail.substring(REFUSED.length());
-        return cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX) ? cause : "A participant refused (" + cause + ")";
+        return cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX) ? cause : refuser + " refused (" + cause + ")";
     }
 
-    /** Returns the detail of the decision, which starts with the reason. A summary has only that. */
-    private static String detailOf(GlobalTransaction aborted, AbortReason reason) {
-        return aborted.timeline().events().stream()
-                .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
-                .flatMap(event -> Stream.ofNullable(event.detail()))
-                .findFirst()
-                .orElse(reason.wireName());
+    private static String subject(String participants) {
+        return participants.isEmpty() ? "A participant" : "Participant " + participants;
     }
 }

@@ -11,6 +11,8 @@ import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -64,8 +66,15 @@ final class CommitsController {
     CommitsResponse commits(@RequestBody CommitsBody request, HttpServletRequest http) {
         List<PendingCall<GroupedAnswer>> pending = new ArrayList<>();
         List<SharedVoting.Request> missingVotes = new ArrayList<>();
+        List<@Nullable Origin> origins = OriginHeader.read(
+                http.getHeader(OriginHeader.NAME), request.commits().size());
         for (CommitsBody.Item commit : request.commits()) {
-            pending.add(begin(commit, http, pending.isEmpty(), request.requestVotes() ? missingVotes::add : null));
+            pending.add(begin(
+                    commit,
+                    origins.get(pending.size()),
+                    http,
+                    pending.isEmpty(),
+                    request.requestVotes() ? missingVotes::add : null));
         }
         if (!missingVotes.isEmpty()) {
             admissionLimiter.runWithoutPermits(() -> {
@@ -101,11 +110,12 @@ final class CommitsController {
 
     private PendingCall<GroupedAnswer> begin(
             CommitsBody.Item commit,
+            @Nullable Origin origin,
             HttpServletRequest http,
             boolean first,
             @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         CommitBody single = new CommitBody(null, null, commit.branches(), "decision");
-        Requester requester = Requesters.of(http, commit.traceparent());
+        Requester requester = Requesters.of(http, commit.traceparent(), origin);
         return batchItems.begin(
                 Callers.of(http),
                 first,

@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.rest;
 
+import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.LockService;
+import dev.concordat.coordinator.runtime.Origins;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
@@ -59,8 +61,10 @@ final class LockController {
 
     private final LockService locks;
     private final Identifiers identifiers;
+    private final Origins origins;
 
-    LockController(LockService locks, Identifiers identifiers) {
+    LockController(LockService locks, Identifiers identifiers, Coordinator coordinator) {
+        this.origins = coordinator.origins();
         this.locks = locks;
         this.identifiers = identifiers;
     }
@@ -77,8 +81,9 @@ final class LockController {
             @PathVariable String id, @RequestBody TransactionLocksRequest request, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         Duration timeout = Objects.requireNonNullElse(request.timeout(), TransactionController.DEFAULT_TIMEOUT);
-        Command.Begin begin =
-                new Command.Begin(transaction, request.name(), timeout, ownerOf(request, transaction, http));
+        Command.Begin begin = new Command.Begin(
+                        transaction, request.name(), timeout, ownerOf(request, transaction, http))
+                .withOrigin(origins.ifWritable(Requesters.of(http).origin()));
         List<LockName> names = request.names().stream().map(LockName::new).toList();
         Reply reply = locks.acquire(
                 new LockOperation.AcquireForTransaction(begin, names, orZero(request.maxWait())),

@@ -10,6 +10,8 @@ import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,8 @@ final class Requesters {
     private Requesters() {}
 
     static Requester of(HttpServletRequest request) {
-        return of(request, request.getHeader(TraceParent.NAME));
+        return of(
+                request, request.getHeader(TraceParent.NAME), OriginHeader.read(request.getHeader(OriginHeader.NAME)));
     }
 
     /**
@@ -27,10 +30,11 @@ final class Requesters {
      *
      * @param traceparent the trace context of that part
      */
-    static Requester of(HttpServletRequest request, @Nullable String traceparent) {
+    static Requester of(HttpServletRequest request, @Nullable String traceparent, @Nullable Origin origin) {
         Caller caller = Callers.of(request);
         String principal = caller.principal() == null ? Header.ANONYMOUS : caller.principal();
-        return new Requester(principal, caller.isOperator() ? caller.name() : null, TraceParent.read(traceparent));
+        return new Requester(
+                principal, caller.isOperator() ? caller.name() : null, TraceParent.read(traceparent), origin);
     }
 
     /**

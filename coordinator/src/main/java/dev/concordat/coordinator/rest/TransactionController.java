@@ -26,7 +26,6 @@ import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.StarterAgent;
 import dev.concordat.protocol.internal.TicketContext;
@@ -118,7 +117,7 @@ final class TransactionController {
     @AllowedTo({Role.CLIENT, Role.VIEWER})
     @Operation(operationId = "get", summary = "Show a transaction with its branches and its timeline")
     @ApiResponse(responseCode = "200", description = "the transaction")
-    TransactionView get(@PathVariable String id, HttpServletRequest http) {
+    TransactionDetails get(@PathVariable String id, HttpServletRequest http) {
         GlobalTransaction transaction = Rejections.transactionOrThrow(coordinator.find(identifiers.transaction(id)));
         if (!mayRead(Callers.of(http), transaction)) {
             throw Rejections.problem(new Rejection.NotOwner(transaction.id()));
@@ -155,7 +154,7 @@ final class TransactionController {
     @ApiResponse(
             responseCode = "200",
             description = "decided to commit, durably: committed or committing",
-            content = @Content(schema = @Schema(implementation = TransactionView.class)))
+            content = @Content(schema = @Schema(implementation = TransactionDetails.class)))
     Object commit(
             @PathVariable String id,
             @RequestBody(required = false) @Nullable CommitBody body,
@@ -245,7 +244,7 @@ final class TransactionController {
                     "Durable even for an unknown id: a later commit of that id is rejected. It cannot undo a call that"
                             + " did not participate, such as one to a service without the starter.")
     @ApiResponse(responseCode = "200", description = "decided to abort, durably")
-    TransactionView abort(
+    TransactionDetails abort(
             @PathVariable String id,
             @RequestBody(required = false) @Nullable AbortRequest body,
             HttpServletRequest http) {

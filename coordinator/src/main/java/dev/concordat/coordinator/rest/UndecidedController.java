@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.rest;
 
+import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.runtime.Origins;
 import dev.concordat.coordinator.runtime.UndecidedBranches;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
@@ -24,8 +26,10 @@ final class UndecidedController {
     private static final int MAX_LISTED = 500;
 
     private final UndecidedBranches undecided;
+    private final Origins origins;
 
-    UndecidedController(UndecidedBranches undecided) {
+    UndecidedController(UndecidedBranches undecided, Coordinator coordinator) {
+        this.origins = coordinator.origins();
         this.undecided = undecided;
     }
 
@@ -55,6 +59,7 @@ final class UndecidedController {
         if (!Callers.of(http).hasAnyRole(Role.CLIENT)) {
             Requesters.participant(http, new ParticipantName(report.participant()));
         }
+        origins.record(report);
         undecided.record(report);
         return ResponseEntity.noContent().build();
     }

@@ -23,7 +23,6 @@ import dev.concordat.protocol.LeaseView;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TraceParent;
-import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,12 +43,12 @@ public final class ViewMapper {
         this.clock = clock;
     }
 
-    public TransactionView of(GlobalTransaction transaction) {
+    public TransactionDetails of(GlobalTransaction transaction) {
         return of(transaction, List.of());
     }
 
     /** Adds the marker branch without which a starter of release 0.4 would not resume a suspended saga (ADR 84). */
-    TransactionView forStarter(GlobalTransaction transaction) {
+    TransactionDetails forStarter(GlobalTransaction transaction) {
         BranchId marker = transaction instanceof Active saga && saga.isSaga() ? TurnMarkers.missingIn(saga) : null;
         if (marker == null) {
             return of(transaction);
@@ -71,15 +70,17 @@ public final class ViewMapper {
                 instant(turn.expiresAt()));
     }
 
-    private TransactionView of(GlobalTransaction transaction, List<BranchView> added) {
+    private TransactionDetails of(GlobalTransaction transaction, List<BranchView> added) {
         AbortReason reason = reasonOf(transaction);
         TraceParent trace = transaction.header().trace();
-        return new TransactionView(
+        return new TransactionDetails(
                 transaction.id().value(),
                 transaction.header().name(),
+                transaction.header().initiator(),
                 transaction.status().wireName(),
                 transaction instanceof Decided decided ? decided.decision().wireName() : null,
                 reason == null ? null : reason.wireName(),
+                reason == null ? null : AbortCauses.sentence(transaction, reason),
                 transaction.id().createdAt(),
                 instant(transaction.header().deadline()),
                 transaction instanceof Decided decided ? decided.decidedAt().instant() : null,

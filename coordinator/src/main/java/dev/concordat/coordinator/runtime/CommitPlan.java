@@ -232,7 +232,8 @@ final class CommitPlan {
                 specs,
                 commitSpec.owner(),
                 commitSpec.operator(),
-                commitSpec.trace());
+                commitSpec.trace(),
+                commitSpec.origin());
     }
 
     private AbortReason reason(RoundResult.Failed failure) {

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param operator the caller's name if it acts as an operator, who may decide any transaction; otherwise null
  * @param trace the trace that the request belongs to, or null
  * @param calls the number of reported calls that the commit must contain, or null if the caller gave none
+ * @param origin where the transaction began, or null
  */
 public record CommitSpec(
         TransactionId id,
@@ -31,31 +33,40 @@ public record CommitSpec(
         @Nullable String owner,
         @Nullable String operator,
         @Nullable TraceParent trace,
-        @Nullable Integer calls) {
+        @Nullable Integer calls,
+        @Nullable Origin origin) {
     public CommitSpec {
         branches = List.copyOf(branches);
         receipts = Map.copyOf(receipts);
     }
 
-    /** Creates a request without receipts, owner, operator or trace. */
+    /** Creates a request without receipts, owner, operator, trace or origin. */
     public CommitSpec(TransactionId id, List<BranchSpec> branches, Duration votingTimeout, Duration awaitCompletion) {
-        this(id, branches, Map.of(), votingTimeout, awaitCompletion, null, null, null, null);
+        this(id, branches, Map.of(), votingTimeout, awaitCompletion, null, null, null, null, null);
     }
 
     /** Returns a copy with the given receipts. */
     public CommitSpec withReceipts(Map<BranchId, Long> totals) {
-        return new CommitSpec(id, branches, totals, votingTimeout, awaitCompletion, owner, operator, trace, calls);
+        return new CommitSpec(
+                id, branches, totals, votingTimeout, awaitCompletion, owner, operator, trace, calls, origin);
     }
 
     /** Returns a copy with the given number of calls. */
     public CommitSpec withCalls(@Nullable Integer count) {
-        return new CommitSpec(id, branches, receipts, votingTimeout, awaitCompletion, owner, operator, trace, count);
+        return new CommitSpec(
+                id, branches, receipts, votingTimeout, awaitCompletion, owner, operator, trace, count, origin);
     }
 
     /** Returns a copy with the given owner, operator and trace. */
     CommitSpec withCaller(@Nullable String newOwner, @Nullable String newOperator, @Nullable TraceParent newTrace) {
         return new CommitSpec(
-                id, branches, receipts, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace, calls);
+                id, branches, receipts, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace, calls, origin);
+    }
+
+    /** Returns a copy with the given origin. */
+    CommitSpec withOrigin(@Nullable Origin newOrigin) {
+        return new CommitSpec(
+                id, branches, receipts, votingTimeout, awaitCompletion, owner, operator, trace, calls, newOrigin);
     }
 
     /** Whether a listed branch has no vote. */
@@ -70,6 +81,6 @@ public record CommitSpec(
 
     /** Creates the commit command with these branches. */
     Command.DecideCommit toCommand(List<BranchSpec> votedBranches) {
-        return new Command.DecideCommit(id, votedBranches, owner, operator, trace, calls);
+        return new Command.DecideCommit(id, votedBranches, owner, operator, trace, calls, origin);
     }
 }

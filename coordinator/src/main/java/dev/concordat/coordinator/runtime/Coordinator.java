@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator {
 
     private static final String DEADLOCK_PREFIX = AbortReason.DEADLOCK.wireName() + ": ";
+    private static final String REQUESTED_PREFIX = AbortReason.REQUESTED.wireName() + ": ";
 
     private final LogAccess log;
+    private final Origins origins;
     private final VotingRound voting;
     private final InquiryFlow inquiryFlow;
     private final CompletionWatch completions;
@@ -62,7 +64,8 @@ public final class Coordinator {
         this.voting = (id, branches, timeout, trace) -> transactionAdmission
                 .limiter()
                 .runWithoutPermits(() -> voting.requestVotes(id, branches, timeout, trace));
-        this.inquiryFlow = new InquiryFlow(log, proposer, clock);
+        this.origins = new Origins(log::applied);
+        this.inquiryFlow = new InquiryFlow(log, proposer, clock, origins);
         this.completions = completions;
         this.ids = new TransactionIds(clock);
         this.ownerStamping = new OwnerStamping(log);
@@ -111,7 +114,13 @@ public final class Coordinator {
                     log.applied().table().lostUntil().instant());
         }
         return log.apply(new Command.Begin(
-                id, name, timeout, ownerStamping.awaitWritableName(requester.principal()), saga, ticketHash));
+                id,
+                name,
+                timeout,
+                ownerStamping.awaitWritableName(requester.principal()),
+                saga,
+                ticketHash,
+                origins.ifWritable(requester.origin())));
     }
 
     /**
@@ -188,7 +197,9 @@ public final class Coordinator {
                 log,
                 voting,
                 clock,
-                commitSpec.withCaller(owner, operator, traceIfSupported(requester.trace())),
+                commitSpec
+                        .withCaller(owner, operator, traceIfSupported(requester.trace()))
+                        .withOrigin(origins.ifWritable(requester.origin())),
                 sharedVotes);
     }
 
@@ -263,11 +274,22 @@ public final class Coordinator {
         return log.apply(new Command.DecideAbort(
                 id,
                 cycle == null ? AbortReason.REQUESTED : AbortReason.DEADLOCK,
-                cycle == null ? text : cycle,
+                cycle == null ? withoutRequestedPrefix(text) : cycle,
                 branches,
                 owner,
                 operator,
-                traceIfSupported(requester.trace())));
+                traceIfSupported(requester.trace()),
+                requester.origin() == null ? origins.of(id) : origins.ifWritable(requester.origin())));
+    }
+
+    /** A starter begins its text with its own reason. The timeline already has that one. */
+    private static @Nullable String withoutRequestedPrefix(@Nullable String text) {
+        return text != null && text.startsWith(REQUESTED_PREFIX) ? text.substring(REQUESTED_PREFIX.length()) : text;
+    }
+
+    /** Returns the source of the origins that commands may carry. */
+    public Origins origins() {
+        return origins;
     }
 
     /** Returns the current state of the transaction, or a rejection that explains why it is not available. */

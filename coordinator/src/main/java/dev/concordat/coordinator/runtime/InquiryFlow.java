@@ -14,13 +14,15 @@ final class InquiryFlow {
     private final LogAccess log;
     private final Proposer proposer;
     private final InstantSource clock;
+    private final Origins origins;
     private final UndecidedBranches undecided;
     private final UnlistedBranches unlisted;
 
-    InquiryFlow(LogAccess log, Proposer proposer, InstantSource clock) {
+    InquiryFlow(LogAccess log, Proposer proposer, InstantSource clock, Origins origins) {
         this.log = log;
         this.proposer = proposer;
         this.clock = clock;
+        this.origins = origins;
         this.undecided = new UndecidedBranches(log::applied, clock);
         this.unlisted = new UnlistedBranches(clock);
     }
@@ -34,7 +36,7 @@ final class InquiryFlow {
     }
 
     List<Outcome> resolve(List<BranchInquiry> inquiries) {
-        InquiryPlan plan = new InquiryPlan(inquiries);
+        InquiryPlan plan = new InquiryPlan(inquiries, origins::of);
         InquiryPlan.Step step = plan.start();
         while (true) {
             switch (step) {

@@ -4,10 +4,14 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the steps that resolve one request's inquiries about in-doubt branches. It uses a linearizable read, and log
@@ -36,10 +40,17 @@ final class InquiryPlan {
     }
 
     private final List<BranchInquiry> inquiries;
+    private final Function<TransactionId, @Nullable Origin> origins;
     private final List<Optional<Outcome>> knownOutcomes = new ArrayList<>();
     private boolean timeAdvanced;
 
     InquiryPlan(List<BranchInquiry> inquiries) {
+        this(inquiries, transaction -> null);
+    }
+
+    /** {@code origins} supplies the origin of a transaction that an inquiry aborts. */
+    InquiryPlan(List<BranchInquiry> inquiries, Function<TransactionId, @Nullable Origin> origins) {
+        this.origins = origins;
         this.inquiries = List.copyOf(inquiries);
     }
 
@@ -60,7 +71,8 @@ final class InquiryPlan {
         List<Command> commands = new ArrayList<>();
         for (BranchInquiry inquiry : inquiries) {
             if (InquiryChecks.needsEntry(state, inquiry)) {
-                commands.add(new Command.InquireExpired(inquiry.transaction(), inquiry.branch()));
+                commands.add(new Command.InquireExpired(
+                        inquiry.transaction(), inquiry.branch(), origins.apply(inquiry.transaction())));
                 knownOutcomes.add(Optional.empty());
             } else {
                 knownOutcomes.add(Optional.of(InquiryChecks.outcome(state, inquiry)));

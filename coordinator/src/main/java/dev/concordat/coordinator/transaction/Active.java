@@ -2,6 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TraceParent;
+import dev.concordat.protocol.internal.Origin;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,11 @@ public record Active(
     /** Returns a copy that records the trace of the deciding request, if there is one. */
     Active withTrace(@Nullable TraceParent trace) {
         return trace == null ? this : with(header.withTrace(trace));
+    }
+
+    /** Adds the origin of the deciding request, except to a saga, which another service may have resumed. */
+    Active withOrigin(@Nullable Origin origin) {
+        return origin == null || isSaga() ? this : with(header.withOrigin(origin));
     }
 
     Decided abort(AbortReason reason, @Nullable String text, Branches merged, LogTime now) {

@@ -7,6 +7,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +33,7 @@ public sealed interface Command {
      *     the coordinator itself and {@link Header#ANONYMOUS} an anonymous caller
      * @param saga whether to begin a saga. The proposer limits its timeout, which may exceed {@code max-lifetime}
      * @param ticketHash the SHA-256 of the ticket with which calls may join, or null if there is none
+     * @param origin here and below, where the transaction began, or null if that is unknown. Its name is used if there is no other
      */
     record Begin(
             TransactionId id,
@@ -39,8 +41,19 @@ public sealed interface Command {
             Duration timeout,
             @Nullable String owner,
             boolean saga,
-            @Nullable String ticketHash)
+            @Nullable String ticketHash,
+            @Nullable Origin origin)
             implements OfTransaction {
+
+        public Begin(
+                TransactionId id,
+                @Nullable String name,
+                Duration timeout,
+                @Nullable String owner,
+                boolean saga,
+                @Nullable String ticketHash) {
+            this(id, name, timeout, owner, saga, ticketHash, null);
+        }
 
         public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner, boolean saga) {
             this(id, name, timeout, owner, saga, null);
@@ -48,6 +61,10 @@ public sealed interface Command {
 
         public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner) {
             this(id, name, timeout, owner, false);
+        }
+
+        public Begin withOrigin(@Nullable Origin newOrigin) {
+            return new Begin(id, name, timeout, owner, saga, ticketHash, newOrigin);
         }
     }
 
@@ -123,8 +140,19 @@ public sealed interface Command {
             @Nullable String owner,
             @Nullable String operator,
             @Nullable TraceParent trace,
-            @Nullable Integer calls)
+            @Nullable Integer calls,
+            @Nullable Origin origin)
             implements OfTransaction {
+
+        public DecideCommit(
+                TransactionId id,
+                List<BranchSpec> branches,
+                @Nullable String owner,
+                @Nullable String operator,
+                @Nullable TraceParent trace,
+                @Nullable Integer calls) {
+            this(id, branches, owner, operator, trace, calls, null);
+        }
 
         public DecideCommit(
                 TransactionId id,
@@ -162,14 +190,31 @@ public sealed interface Command {
             List<BranchSpec> branches,
             @Nullable String owner,
             @Nullable String operator,
-            @Nullable TraceParent trace)
+            @Nullable TraceParent trace,
+            @Nullable Origin origin)
             implements OfTransaction {
+
+        public DecideAbort(
+                TransactionId id,
+                AbortReason reason,
+                @Nullable String text,
+                List<BranchSpec> branches,
+                @Nullable String owner,
+                @Nullable String operator,
+                @Nullable TraceParent trace) {
+            this(id, reason, text, branches, owner, operator, trace, null);
+        }
+
         public DecideAbort(TransactionId id, AbortReason reason, @Nullable String text, List<BranchSpec> branches) {
             this(id, reason, text, branches, null, null, null);
         }
 
         public DecideAbort {
             branches = List.copyOf(branches);
+        }
+
+        public DecideAbort withOrigin(@Nullable Origin newOrigin) {
+            return new DecideAbort(id, reason, text, branches, owner, operator, trace, newOrigin);
         }
     }
 
@@ -180,7 +225,13 @@ public sealed interface Command {
      * An inquiry about a branch that has waited longer than its timeout. Aborts the transaction if it is unknown
      * (protocol.md: Asking).
      */
-    record InquireExpired(TransactionId id, BranchId branch) implements OfTransaction {}
+    record InquireExpired(
+            TransactionId id, BranchId branch, @Nullable Origin origin) implements OfTransaction {
+
+        public InquireExpired(TransactionId id, BranchId branch) {
+            this(id, branch, null);
+        }
+    }
 
     /** Records that a branch has executed the decision. */
     record Acknowledge(TransactionId id, BranchId branch) implements OfTransaction {}

@@ -4,6 +4,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,11 +36,15 @@ final class DecisionRules {
             case null -> commitUnknown(state, command);
             case Active active ->
                 commitActive(
-                        state, withOwnerIfAbsent(state, active, command.owner()).withTrace(command.trace()), command);
+                        state,
+                        withOwnerIfAbsent(state, active, command.owner())
+                                .withTrace(command.trace())
+                                .withOrigin(command.origin()),
+                        command);
             case Committing committing -> repeatCommit(state, committing, command);
             case Committed committed -> repeatCommit(state, committed, command);
-            case Aborting aborting -> state.unchanged(aborting);
-            case Aborted aborted -> state.unchanged(aborted);
+            case Aborting aborting -> repeatAbort(state, aborting, command.origin());
+            case Aborted aborted -> repeatAbort(state, aborted, command.origin());
         };
     }
 
@@ -64,7 +69,9 @@ final class DecisionRules {
                 return state.rejected(
                         new Rejection.VotesMissing(command.id(), merged.unvoted(), Collections.emptySortedMap()));
             }
-            Header header = Header.withoutBegin(command.id(), command.owner()).withTrace(command.trace());
+            Header header = Header.withoutBegin(command.id(), command.owner())
+                    .withTrace(command.trace())
+                    .withOrigin(command.origin());
             return storeDecision(state, Committing.decide(header, merged, Timeline.EMPTY, state.now()));
         });
     }
@@ -155,12 +162,43 @@ final class DecisionRules {
                                 state,
                                 withOwnerIfAbsent(state, active, command.owner())
                                         .withTrace(command.trace())
+                                        .withOrigin(command.origin())
                                         .abort(command.reason(), command.text(), merged, state.now())));
             case Committing committing -> state.rejected(new Rejection.AlreadyCommitted(committing));
             case Committed committed -> state.rejected(new Rejection.AlreadyCommitted(committed));
-            case Aborting aborting -> state.unchanged(aborting);
-            case Aborted aborted -> state.unchanged(aborted);
+            case Aborting aborting -> repeatAbort(state, aborting, command.origin());
+            case Aborted aborted -> repeatAbort(state, aborted, command.origin());
         };
+    }
+
+    /**
+     * Returns the existing abort, and adds the origin if it has none: the coordinators abort a deadlock's victim, for example,
+     * before its initiator has sent any request. A summary never changes (I17).
+     */
+    private static Transition repeatAbort(CoordinatorState state, Decided abort, @Nullable Origin origin) {
+        Header header = abort.header().withOrigin(origin);
+        if (header.equals(abort.header()) || abort.isSaga() || abort.timeline().isSummary()) {
+            return state.unchanged(abort);
+        }
+        Decided named =
+                switch (abort) {
+                    case Aborting open ->
+                        new Aborting(header, open.reason(), open.decidedAt(), open.branches(), open.timeline());
+                    case Aborted ended ->
+                        new Aborted(
+                                header,
+                                ended.reason(),
+                                ended.decidedAt(),
+                                ended.completedAt(),
+                                ended.branches(),
+                                ended.timeline());
+                    case Committing committing -> committing;
+                    case Committed committed -> committed;
+                };
+        return new Transition(
+                state.withTable(state.table().put(named)),
+                new Reply.Accepted(named, false),
+                named instanceof Finished finished ? List.of(new Effect.OriginAdded(finished)) : List.of());
     }
 
     private static Transition abortUnknown(CoordinatorState state, Command.DecideAbort command) {
@@ -169,7 +207,9 @@ final class DecisionRules {
             return state.rejected(refusal);
         }
         return withMergedBranches(state, command.id(), Branches.NONE, command.branches(), merged -> {
-            Header header = Header.withoutBegin(command.id(), command.owner()).withTrace(command.trace());
+            Header header = Header.withoutBegin(command.id(), command.owner())
+                    .withTrace(command.trace())
+                    .withOrigin(command.origin());
             return storeDecision(
                     state,
                     Aborting.decide(header, command.reason(), command.text(), merged, Timeline.EMPTY, state.now()));

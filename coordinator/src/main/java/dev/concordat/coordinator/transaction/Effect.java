@@ -18,6 +18,9 @@ public sealed interface Effect {
     /** Every branch of the transaction has ended. */
     record Completed(Finished transaction) implements Effect {}
 
+    /** The origin of a transaction arrived after its completion. */
+    record OriginAdded(Finished transaction) implements Effect {}
+
     /** The transaction was removed from the state after its retention. */
     record Forgotten(TransactionId transaction) implements Effect {}
 

@@ -32,7 +32,8 @@ final class EnlistmentRules {
         Header header = command.saga()
                 ? new Header(command.id(), command.name(), requested, command.owner(), null, sagaKind, 0)
                 : new Header(command.id(), command.name(), LogTime.min(latest, requested), command.owner());
-        return state.stored(Active.begin(header, command.ticketHash(), state.now()), List.of());
+        return state.stored(
+                Active.begin(header.withOrigin(command.origin()), command.ticketHash(), state.now()), List.of());
     }
 
     static Transition enlist(CoordinatorState state, Command.Enlist command) {

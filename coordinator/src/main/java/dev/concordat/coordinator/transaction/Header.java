@@ -2,6 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param trace the trace that the decision belongs to; null before the decision, or if there was no trace
  * @param kind whether it is a saga
  * @param calls the number of a plain REST caller's calls that its commit contains; zero unless it is committed
+ * @param initiator the service that began it, or null if that is unknown
  */
 public record Header(
         TransactionId id,
@@ -21,7 +23,8 @@ public record Header(
         @Nullable String owner,
         @Nullable TraceParent trace,
         TransactionKind kind,
-        int calls) {
+        int calls,
+        @Nullable String initiator) {
 
     /**
      * The owner value in the command of an anonymous caller, which shares its token with others or needs none. Such a
@@ -31,6 +34,18 @@ public record Header(
 
     public Header {
         owner = ANONYMOUS.equals(owner) ? null : owner;
+    }
+
+    /** Creates a header without an initiator. */
+    public Header(
+            TransactionId id,
+            @Nullable String name,
+            @Nullable LogTime deadline,
+            @Nullable String owner,
+            @Nullable TraceParent trace,
+            TransactionKind kind,
+            int calls) {
+        this(id, name, deadline, owner, trace, kind, calls, null);
     }
 
     /** Creates the header of an ordinary, undecided transaction. */
@@ -43,19 +58,34 @@ public record Header(
     }
 
     Header withTrace(@Nullable TraceParent newTrace) {
-        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind, calls);
+        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind, calls, initiator);
     }
 
     Header withDeadline(LogTime newDeadline) {
-        return new Header(id, name, newDeadline, owner, trace, kind, calls);
+        return new Header(id, name, newDeadline, owner, trace, kind, calls, initiator);
     }
 
     Header withCalls(int committed) {
-        return committed == calls ? this : new Header(id, name, deadline, owner, trace, kind, committed);
+        return committed == calls ? this : new Header(id, name, deadline, owner, trace, kind, committed, initiator);
     }
 
     Header withOwner(@Nullable String newOwner) {
-        return new Header(id, name, deadline, newOwner, trace, kind, calls);
+        return new Header(id, name, deadline, newOwner, trace, kind, calls, initiator);
+    }
+
+    /** Adds the origin unless there is an initiator. A name that was given at the begin stays. */
+    Header withOrigin(@Nullable Origin origin) {
+        return origin == null || initiator != null
+                ? this
+                : new Header(
+                        id,
+                        name == null ? origin.name() : name,
+                        deadline,
+                        owner,
+                        trace,
+                        kind,
+                        calls,
+                        origin.initiator());
     }
 
     /** Whether this principal may change the transaction. Null means the coordinator or an operator. */

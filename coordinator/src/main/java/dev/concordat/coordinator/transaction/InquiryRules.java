@@ -26,7 +26,7 @@ final class InquiryRules {
         return switch (state.refusalOfUnknown(command.id())) {
             case null -> {
                 Decided aborted = Aborting.decide(
-                        Header.withoutBegin(command.id(), null),
+                        Header.withoutBegin(command.id(), null).withOrigin(command.origin()),
                         AbortReason.IN_DOUBT_INQUIRY,
                         command.branch().value(),
                         Branches.NONE,

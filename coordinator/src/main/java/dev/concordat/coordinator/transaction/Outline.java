@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param branches the branches with their votes and final states, without timestamps
  * @param kind whether they were sagas
  * @param calls as in {@link Header}
+ * @param initiator as in {@link Header}
  */
 public record Outline(
         @Nullable String name,
@@ -20,7 +21,8 @@ public record Outline(
         @Nullable AbortReason reason,
         Branches branches,
         TransactionKind kind,
-        int calls) {
+        int calls,
+        @Nullable String initiator) {
 
     public Outline {
         if (branches.anyOpen() || branches.anyResolved()) {
@@ -40,7 +42,12 @@ public record Outline(
                 reason,
                 finished.branches().map(Branch::withoutTimes),
                 finished.header().kind(),
-                finished.header().calls());
+                finished.header().calls(),
+                finished.header().initiator());
+    }
+
+    Outline withoutName() {
+        return new Outline(null, owner, reason, branches, kind, calls, initiator);
     }
 
     public Status status() {

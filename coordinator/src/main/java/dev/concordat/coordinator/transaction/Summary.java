@@ -19,7 +19,8 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
     /** Rebuilds the transaction from the retained data, so that the usual rules apply to it. */
     Finished transaction() {
         TransactionId id = packed.id();
-        Header header = new Header(id, outline.name(), null, outline.owner(), null, outline.kind(), outline.calls());
+        Header header = new Header(
+                id, outline.name(), null, outline.owner(), null, outline.kind(), outline.calls(), outline.initiator());
         LogTime decided = new LogTime(decidedAt);
         LogTime completed = new LogTime(completedAt);
         return outline.reason() == null
@@ -32,6 +33,10 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
                         completed,
                         outline.branches(),
                         Timeline.summary(decided, outline.reason(), completed));
+    }
+
+    Summary with(Outline changed) {
+        return new Summary(packed, decidedAt, completedAt, changed);
     }
 
     @Override

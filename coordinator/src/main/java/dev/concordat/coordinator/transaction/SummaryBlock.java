@@ -2,7 +2,9 @@ package dev.concordat.coordinator.transaction;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ public final class SummaryBlock {
     /** Maximum number of summaries per block, small enough to copy the block on an insert. */
     static final int MAX_SIZE = 1_024;
 
-    /** Maximum number of outlines that a new one is compared with. Unbounded distinct names cost memory, not time. */
+    /** Maximum number of outlines that a new one is compared with, unless it has an initiator. Replicas must agree on it. */
     private static final int MAX_COMPARED = 64;
 
     /** High and low half of each identifier. */
@@ -101,6 +103,12 @@ public final class SummaryBlock {
         long[] allTimes = new long[2 * total];
         int[] allOutlineIndexes = new int[total];
         List<Outline> existing = new ArrayList<>(outlines());
+        Map<Outline, Integer> indexes = new LinkedHashMap<>();
+        for (int i = 0; i < outlines.length; i++) {
+            if (outlines[i].initiator() != null) {
+                indexes.put(outlines[i], i);
+            }
+        }
         int ownIndex = 0;
         for (int i = 0; i < total; i++) {
             int addedIndex = i - ownIndex;
@@ -116,7 +124,9 @@ public final class SummaryBlock {
                 allIds[2 * i + 1] = next.packed().low();
                 allTimes[2 * i] = next.decidedAt();
                 allTimes[2 * i + 1] = next.completedAt();
-                allOutlineIndexes[i] = indexOrAdd(next.outline(), existing);
+                allOutlineIndexes[i] = next.outline().initiator() == null
+                        ? indexOrAdd(next.outline(), existing)
+                        : indexes.computeIfAbsent(next.outline(), outline -> add(outline, existing));
             }
         }
         int blockCount = (total + MAX_SIZE - 1) / MAX_SIZE;
@@ -137,6 +147,10 @@ public final class SummaryBlock {
                 return i;
             }
         }
+        return add(outline, existing);
+    }
+
+    private static int add(Outline outline, List<Outline> existing) {
         existing.add(outline);
         return existing.size() - 1;
     }

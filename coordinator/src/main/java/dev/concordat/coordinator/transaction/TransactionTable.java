@@ -234,7 +234,8 @@ public record TransactionTable(
             remaining = remaining.without(id);
         }
         added.sort(null);
-        TransactionTable summarized = remaining.withSummaries(summaries.plus(added));
+        TransactionTable summarized =
+                remaining.withSummaries(summaries.plus(SharedOutlines.apply(summaries.blocks(), added)));
         for (TransactionId id : ids) {
             if (!matchesSummary(byId.get(id), summarized.find(id))) {
                 throw new IllegalStateException("I17: a summary answers like the whole transaction (R2)");

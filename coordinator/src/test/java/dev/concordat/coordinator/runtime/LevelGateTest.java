@@ -10,6 +10,8 @@ import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,23 @@ class LevelGateTest {
         CommitSpec counted = new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ZERO).withCalls(1);
         assertThatThrownBy(() -> fixture.coordinator.beginCommit(counted, Requester.UNIDENTIFIED))
                 .hasMessageContainingAll("needs feature level 10", "Upgrade node n1");
+    }
+
+    @Test
+    void decidesWithoutTheOriginWhileANodeIsAtLevelTen() {
+        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 10, "0.9.0"));
+        fixture.coordinator.raiseLevel(10, List.of("n1"));
+        Requester named = new Requester(null, null, null, new Origin("orders", "place"));
+        BranchSpec voted = new BranchSpec(HELD.branch(), HELD.participant(), null, Vote.PREPARED);
+        CommitSpec commit = new CommitSpec(id, List.of(voted), Duration.ofSeconds(1), Duration.ZERO);
+
+        assertThat(List.of(
+                        fixture.coordinator.beginCommit(commit, named).await(),
+                        fixture.coordinator.abort(fixture.id(), null, List.of(), named),
+                        fixture.coordinator.beginSaga(fixture.id(), null, Duration.ofMinutes(1), named)))
+                .allSatisfy(reply -> assertThat(
+                                ((Reply.Accepted) reply).transaction().header().initiator())
+                        .isNull());
     }
 
     @Test

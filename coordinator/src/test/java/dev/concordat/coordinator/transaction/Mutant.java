@@ -258,7 +258,8 @@ public enum Mutant implements StateMachineVariant {
                             outline.reason(),
                             Branches.NONE,
                             outline.kind(),
-                            outline.calls()));
+                            outline.calls(),
+                            outline.initiator()));
         }
     },
     SUMMARIZES_ONE_REASON_AS_ANOTHER {
@@ -275,7 +276,8 @@ public enum Mutant implements StateMachineVariant {
                                     AbortReason.PREPARE_TIMEOUT,
                                     outline.branches(),
                                     outline.kind(),
-                                    outline.calls()));
+                                    outline.calls(),
+                                    outline.initiator()));
         }
     },
     SUMMARIZES_WITHOUT_THE_OWNER {
@@ -290,7 +292,8 @@ public enum Mutant implements StateMachineVariant {
                             outline.reason(),
                             outline.branches(),
                             outline.kind(),
-                            outline.calls()));
+                            outline.calls(),
+                            outline.initiator()));
         }
     },
     FORGETS_SUMMARIES_EARLY {

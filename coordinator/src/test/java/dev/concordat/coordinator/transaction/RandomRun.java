@@ -148,6 +148,7 @@ final class RandomRun {
                 case Effect.DeliverNow deliver -> deliveries.add(deliver.delivery());
                 case Effect.Completed ignored -> {}
                 case Effect.Forgotten ignored -> {}
+                case Effect.OriginAdded ignored -> {}
                 case Effect.InstanceUp ignored -> {}
                 case Effect.ParticipantUnreachable ignored -> {}
                 case Effect.ParticipantReachable ignored -> {}

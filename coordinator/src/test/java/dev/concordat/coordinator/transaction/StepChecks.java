@@ -334,6 +334,7 @@ public final class StepChecks {
                                     .equals(step.state().find(done.transaction().id())),
                             "not completed");
                 case Effect.Forgotten ignored -> {}
+                case Effect.OriginAdded ignored -> {}
                 case Effect.InstanceUp ignored -> {}
                 case Effect.ParticipantUnreachable ignored -> {}
                 case Effect.ParticipantReachable ignored -> {}

@@ -9,6 +9,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import javax.management.JMException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -43,8 +46,13 @@ class SummariesTest {
     }
 
     private static CoordinatorState finish(CoordinatorState state, TransactionId id) {
+        return finish(state, id, null);
+    }
+
+    private static CoordinatorState finish(CoordinatorState state, TransactionId id, @Nullable Origin origin) {
         LogTime now = new LogTime(id.createdAtMillis());
-        CoordinatorState after = Protocol.apply(state, new Command.DecideCommit(id, BRANCHES), now)
+        CoordinatorState after = Protocol.apply(
+                        state, new Command.DecideCommit(id, BRANCHES, null, null, null, null, origin), now)
                 .state();
         for (BranchSpec branch : BRANCHES) {
             after = Protocol.apply(after, new Command.Acknowledge(id, branch.branch()), now)
@@ -70,7 +78,7 @@ class SummariesTest {
 
         long all = LiveHeap.of(
                 () -> {
-                    Summaries summaries = summariesOf(60_000);
+                    Summaries summaries = summariesOf(60_000, number -> null);
                     summarized.set(summaries.size());
                     return List.of(summaries);
                 },
@@ -80,11 +88,26 @@ class SummariesTest {
         assertThat(each).isBetween(20L, 100L);
     }
 
+    @Test
+    void namesThatHoldIdsAddFewBytesToASummary() throws JMException {
+        AtomicInteger summarized = new AtomicInteger();
+        long all = LiveHeap.of(
+                () -> {
+                    Summaries summaries =
+                            summariesOf(60_000, number -> new Origin("orders", "place order " + id(number)));
+                    summarized.set(summaries.size());
+                    return List.of(summaries);
+                },
+                45L * (60_000 - RetentionRules.MAX_UNSUMMARIZED - RetentionRules.MAX_SUMMARIZED_PER_COMMAND));
+
+        assertThat(all / summarized.get()).isBetween(20L, 45L);
+    }
+
     /** Returns the summaries after the given number of transactions have finished. */
-    private static Summaries summariesOf(int count) {
+    private static Summaries summariesOf(int count, IntFunction<@Nullable Origin> origins) {
         CoordinatorState state = start();
         for (int i = 0; i < count; i++) {
-            state = finish(state, id(i));
+            state = finish(state, id(i), origins.apply(i));
         }
         int whole = state.table().byId().size();
         assertThat(whole)
@@ -135,7 +158,7 @@ class SummariesTest {
                 PackedId.of(id),
                 1,
                 2,
-                new Outline(null, null, AbortReason.REQUESTED, branches, TransactionKind.ORDINARY, 0));
+                new Outline(null, null, AbortReason.REQUESTED, branches, TransactionKind.ORDINARY, 0, null));
     }
 
     @Test

@@ -48,6 +48,7 @@ final class Locks {
                 .map(name -> new LockName(name).value())
                 .toList();
         transactions.begin(id, new BeginRequest(request.name(), request.timeout()));
+        transactions.addOrigin(id, http.origin());
         if (!Wait.until(Objects.requireNonNullElse(request.maxWait(), Duration.ZERO), () -> tryAcquire(id, names))) {
             throw Problem.conflict("lock-held", "Another holder has one of the locks " + names + ".");
         }

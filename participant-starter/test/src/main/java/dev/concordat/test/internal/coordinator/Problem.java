@@ -1,8 +1,13 @@
 package dev.concordat.test.internal.coordinator;
 
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.Vote;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An error response of the wire contract. */
@@ -33,10 +38,32 @@ final class Problem extends RuntimeException {
 
     static TransactionView requireNotAborted(TransactionView view, Optional<String> cause) {
         if (view.reason() != null) {
-            String detail = cause.orElse("The transaction is aborted.");
-            throw new Problem(409, "transaction-aborted", detail, view.reason());
+            throw new Problem(409, "transaction-aborted", detail(view, view.reason(), cause), view.reason());
         }
         return view;
+    }
+
+    /** Names the participants that have refused or not voted, as a coordinator does. */
+    private static String detail(TransactionView view, String reason, Optional<String> cause) {
+        String refusing = participants(view, Vote.REFUSED.wireName());
+        if (!refusing.isEmpty()) {
+            return "Participant " + refusing + " refused"
+                    + cause.map(text -> " (" + text + ")").orElse("") + ".";
+        }
+        boolean lacksVotes = reason.equals(AbortReason.PARTICIPANT_UNREACHABLE.wireName())
+                || reason.equals(AbortReason.PREPARE_TIMEOUT.wireName());
+        return cause.orElse(
+                lacksVotes
+                        ? "Participant " + participants(view, null) + " gave no vote."
+                        : "The transaction is aborted.");
+    }
+
+    private static String participants(TransactionView view, @Nullable String vote) {
+        return view.branches().stream()
+                .filter(branch -> Objects.equals(branch.vote(), vote))
+                .map(BranchView::participant)
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     /** Returns a field of a request body, which is null if the client left it out. */

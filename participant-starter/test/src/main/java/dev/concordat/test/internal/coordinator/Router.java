@@ -2,6 +2,8 @@ package dev.concordat.test.internal.coordinator;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import java.io.IOException;
@@ -48,6 +50,17 @@ final class Router implements HttpHandler {
         /** Returns the segment that matched a {@code *}, counted from 1. */
         String variable(int number) {
             return URLDecoder.decode(path.group(number).replace("+", "%2B"), StandardCharsets.UTF_8);
+        }
+
+        /** Returns the origin of each transaction that the request is about. */
+        List<@Nullable Origin> origins(int transactions) {
+            return OriginHeader.read(
+                    String.join(", ", headers.getOrDefault(OriginHeader.NAME, List.of())), transactions);
+        }
+
+        @Nullable
+        Origin origin() {
+            return origins(1).get(0);
         }
 
         <T> T body(Class<T> type) {

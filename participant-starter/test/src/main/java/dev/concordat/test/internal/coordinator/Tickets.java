@@ -8,10 +8,8 @@ import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TicketRequest;
 import dev.concordat.protocol.internal.TicketView;
-import dev.concordat.protocol.internal.json.Json;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,9 +36,9 @@ final class Tickets {
 
     private Response begin(Router.Request request) {
         TransactionId id = Transactions.newId();
-        TransactionView view = transactions.begin(id, request.body(BeginRequest.class));
-        Map<?, ?> fields = Json.wire().read(Json.wire().write(view), Map.class);
-        Map<Object, Object> body = new LinkedHashMap<>(fields);
+        transactions.begin(id, request.body(BeginRequest.class));
+        transactions.addOrigin(id, request.origin());
+        Map<Object, Object> body = TransactionRoutes.bodyOf(transactions.get(id));
         body.put("context", new TicketContext(id, cluster, transactions.get(id).issueTicket()).format());
         return new Response(201, body);
     }

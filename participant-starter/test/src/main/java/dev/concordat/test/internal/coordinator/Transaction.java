@@ -10,6 +10,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.CallCount;
+import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OutcomeMarker;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Instant;
@@ -30,13 +31,14 @@ import org.jspecify.annotations.Nullable;
 final class Transaction {
 
     private final TransactionId id;
-    private final @Nullable String name;
     private final @Nullable Instant deadline;
     private final Instant createdAt = Instant.now();
     private final Map<String, Branch> branches = new LinkedHashMap<>();
     private final Set<Branch> dispatched = new HashSet<>();
     private final List<Branch> uncounted = new ArrayList<>();
     private final Kind kind;
+    private @Nullable String name;
+    private @Nullable String initiator;
     private @Nullable Decision decision;
     private @Nullable AbortReason reason;
     private @Nullable Instant decidedAt;
@@ -59,6 +61,18 @@ final class Transaction {
 
     TransactionId id() {
         return id;
+    }
+
+    /** Adds the origin unless there is an initiator. A name that was given at the begin stays. */
+    synchronized void addOrigin(@Nullable Origin origin) {
+        if (origin != null && initiator == null) {
+            initiator = origin.initiator();
+            name = name == null ? origin.name() : name;
+        }
+    }
+
+    synchronized @Nullable String initiator() {
+        return initiator;
     }
 
     boolean isOverdue() {

@@ -13,11 +13,15 @@ import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.protocol.internal.json.Json;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the routes that begin, decide and query transactions. */
@@ -38,19 +42,15 @@ final class TransactionRoutes {
     }
 
     void addTo(Router router) {
-        router.add("GET", "/v1/transactions/*", request -> transactions
-                .get(id(request))
-                .view());
-        router.add(
-                "PUT",
-                "/v1/sagas/*",
-                request -> new Response(201, transactions.beginSaga(id(request), request.body(BeginRequest.class))));
+        router.add("GET", "/v1/transactions/*", request -> bodyOf(transactions.get(id(request))));
+        router.add("PUT", "/v1/sagas/*", this::beginSaga);
         router.add("POST", "/v1/transactions/*/branches", this::enlist);
         router.add(
                 "POST",
                 "/v1/transactions/*/commit",
                 request -> commit(
                         id(request),
+                        request.origin(),
                         request.body(CommitRequest.class),
                         receipts(request),
                         request.body(Count.class).calls()));
@@ -68,6 +68,20 @@ final class TransactionRoutes {
                 String.join(", ", request.headers().getOrDefault(ReceiptsHeader.NAME, List.of())), null);
     }
 
+    /** Returns the fields of the view, with the one that {@link TransactionView} has no component for. */
+    static Map<Object, Object> bodyOf(Transaction transaction) {
+        Map<?, ?> fields = Json.wire().read(Json.wire().write(transaction.view()), Map.class);
+        Map<Object, Object> body = new LinkedHashMap<>(fields);
+        Optional.ofNullable(transaction.initiator()).ifPresent(initiator -> body.put("initiator", initiator));
+        return body;
+    }
+
+    private Response beginSaga(Router.Request request) {
+        transactions.beginSaga(id(request), request.body(BeginRequest.class));
+        transactions.addOrigin(id(request), request.origin());
+        return new Response(201, bodyOf(transactions.get(id(request))));
+    }
+
     private Response enlist(Router.Request request) {
         Transaction transaction = transactions.get(id(request));
         boolean isNew = transaction.enlist(new Branch(request.body(BranchRequest.class)));
@@ -75,7 +89,11 @@ final class TransactionRoutes {
     }
 
     private Response commit(
-            TransactionId id, CommitRequest request, Map<BranchId, Long> receipts, @Nullable Integer calls)
+            TransactionId id,
+            @Nullable Origin origin,
+            CommitRequest request,
+            Map<BranchId, Long> receipts,
+            @Nullable Integer calls)
             throws InterruptedException {
         // The starter repeats a commit in order to wait for its completion; that is not the next commit.
         Faults.Commit fault = transactions.isDecided(id) ? null : faults.nextCommit();
@@ -85,19 +103,24 @@ final class TransactionRoutes {
         TransactionView view = fault == Faults.Commit.ABORT
                 ? transactions.abort(id, request.branches())
                 : transactions.commit(id, request, receipts, calls);
-        return fault == Faults.Commit.LOSE_RESPONSE
-                ? LOST
-                : Response.ok(
-                        Problem.requireNotAborted(view, transactions.cause(id).or(() -> transactions.refusal(id))));
+        transactions.addOrigin(id, origin);
+        if (fault == Faults.Commit.LOSE_RESPONSE) {
+            return LOST;
+        }
+        Problem.requireNotAborted(view, transactions.cause(id).or(() -> transactions.refusal(id)));
+        return Response.ok(bodyOf(transactions.get(id)));
     }
 
     private CommitsResponse commitAll(Router.Request request) throws InterruptedException {
         List<GroupedAnswer> responses = new ArrayList<>();
-        for (CommitBatch.Item item : request.body(CommitBatch.class).commits()) {
+        List<CommitBatch.Item> commits = request.body(CommitBatch.class).commits();
+        List<@Nullable Origin> origins = request.origins(commits.size());
+        for (CommitBatch.Item item : commits) {
             Response response;
             try {
                 response = commit(
                         TransactionId.parse(item.transaction()),
+                        origins.get(responses.size()),
                         new CommitRequest(null, item.branches(), null),
                         ReceiptsHeader.parse(item.receipts(), null),
                         null);
@@ -110,13 +133,14 @@ final class TransactionRoutes {
         return new CommitsResponse(responses);
     }
 
-    private TransactionView abort(Router.Request request) {
+    private Map<Object, Object> abort(Router.Request request) {
         TransactionView view =
                 transactions.abort(id(request), request.body(AbortRequest.class).branches());
         if (view.reason() == null) {
             throw Problem.conflict("transaction-committed", "The transaction is committed.");
         }
-        return view;
+        transactions.addOrigin(id(request), request.origin());
+        return bodyOf(transactions.get(id(request)));
     }
 
     private OutcomesResponse outcomes(Router.Request request) {

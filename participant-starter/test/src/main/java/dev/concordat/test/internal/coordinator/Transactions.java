@@ -11,6 +11,7 @@ import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +88,11 @@ public final class Transactions {
 
     Optional<Transaction> find(TransactionId id) {
         return all.containsKey(id) ? Optional.of(get(id)) : Optional.empty();
+    }
+
+    /** Adds the origin to a transaction, if it exists. */
+    void addOrigin(TransactionId id, @Nullable Origin origin) {
+        find(id).ifPresent(transaction -> transaction.addOrigin(origin));
     }
 
     boolean isDecided(TransactionId id) {

@@ -3,11 +3,13 @@ package dev.concordat.participant.internal.coordinator.client;
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,11 +34,16 @@ final class CommitBatcher {
     interface Sender {
 
         /** Posts a batch. The future never completes exceptionally; canceling it abandons the request. */
-        CompletableFuture<RequestResult> post(String path, String body, Duration timeout);
+        CompletableFuture<RequestResult> post(String path, String body, Map<String, String> headers, Duration timeout);
     }
 
-    /** The request that sends a commit without batching. */
-    record SingleRequest(int length, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
+    /**
+     * The request that sends a commit without batching.
+     *
+     * @param origin the value of its {@link OriginHeader}; empty if it has none
+     */
+    record SingleRequest(
+            int length, String origin, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
 
     private record QueuedCommit(CommitBatch.Item commit, SingleRequest single, CompletableFuture<RequestResult> reply)
             implements CommitBatchPlan.Item {
@@ -46,6 +53,11 @@ final class CommitBatcher {
             // Escaping at most doubles the receipts, which a single request has in a header.
             return single.length()
                     + (commit.receipts() == null ? 0 : 2 * commit.receipts().length());
+        }
+
+        @Override
+        public String origin() {
+            return single.origin();
         }
 
         @Override
@@ -134,7 +146,9 @@ final class CommitBatcher {
                     .map(queued -> queued.single().timeout())
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            return sender.post("/v1/commits", Json.wire().write(CommitBatch.of(commits)), maxTimeout);
+            Map<String, String> headers = OriginHeader.ofBatch(
+                    batch.stream().map(QueuedCommit::origin).toList());
+            return sender.post("/v1/commits", Json.wire().write(CommitBatch.of(commits)), headers, maxTimeout);
         } catch (RuntimeException e) {
             // Do not throw: other commits may be in this batch or waiting for it, and this may be a background thread.
             return CompletableFuture.completedFuture(new RequestResult.NotDelivered("not sent: " + e));

@@ -6,9 +6,12 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import io.micrometer.observation.ObservationRegistry;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +56,7 @@ public final class CoordinatorClient {
         return transport.clusterCheck().start();
     }
 
-    /** Requests a commit without receipts. */
+    /** Requests a commit without receipts and origin. */
     public CommitReply commit(
             TransactionId transaction,
             List<BranchRequest> branches,
@@ -61,7 +64,7 @@ public final class CoordinatorClient {
             Duration timeLeft,
             boolean await,
             @Nullable String finisherChannel) {
-        return commit(transaction, branches, Map.of(), budget, timeLeft, await, finisherChannel);
+        return commit(transaction, null, branches, Map.of(), budget, timeLeft, await, finisherChannel);
     }
 
     /**
@@ -76,6 +79,7 @@ public final class CoordinatorClient {
      */
     public CommitReply commit(
             TransactionId transaction,
+            @Nullable Origin origin,
             List<BranchRequest> branches,
             Map<BranchId, Long> receipts,
             Duration budget,
@@ -86,7 +90,12 @@ public final class CoordinatorClient {
         return observer.observe(
                 "commit",
                 headers -> decisions.commit(
-                        transaction, branches, receipts, headers, new RequestBudget(budget, timeLeft), mode));
+                        transaction,
+                        branches,
+                        receipts,
+                        withOrigin(headers, origin),
+                        new RequestBudget(budget, timeLeft),
+                        mode));
     }
 
     /**
@@ -101,9 +110,27 @@ public final class CoordinatorClient {
         return completion.awaitCompletion(transaction, branches, limit);
     }
 
-    /** Requests the decision to abort. */
+    /** Requests the decision to abort a transaction whose origin the coordinators already have. */
     public CommitReply abort(TransactionId transaction, String reason, List<BranchRequest> branches, Duration budget) {
-        return observer.observe("abort", headers -> decisions.abort(transaction, reason, branches, headers, budget));
+        return abort(transaction, null, reason, branches, budget);
+    }
+
+    /** Requests the decision to abort. */
+    public CommitReply abort(
+            TransactionId transaction,
+            @Nullable Origin origin,
+            String reason,
+            List<BranchRequest> branches,
+            Duration budget) {
+        return observer.observe(
+                "abort",
+                headers -> decisions.abort(transaction, reason, branches, withOrigin(headers, origin), budget));
+    }
+
+    private static Map<String, String> withOrigin(Map<String, String> others, @Nullable Origin origin) {
+        Map<String, String> headers = new HashMap<>(others);
+        headers.putAll(OriginHeader.of(origin));
+        return headers;
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.coordinator.request.HedgeBudget;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.LeaderHeader;
 import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.internal.OriginHeader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -106,8 +107,8 @@ public final class CoordinatorTransport {
                 unused -> new CommitBatcher(
                         CommitBatchPlan.maxInFlight(needsVotes),
                         System::nanoTime,
-                        (path, body, timeout) -> attempt(
-                                request("POST", path, body, mode.headers(Map.of(), timeout), node, timeout),
+                        (path, body, headers, timeout) -> attempt(
+                                request("POST", path, body, mode.headers(headers, timeout), node, timeout),
                                 Duration.ZERO),
                         threads::schedule));
     }
@@ -155,9 +156,14 @@ public final class CoordinatorTransport {
     }
 
     public RequestResult send(String method, String path, @Nullable String body, Duration budget) {
+        return send(method, path, body, Map.of(), budget);
+    }
+
+    /** Sends a request with additional headers. */
+    public RequestResult send(
+            String method, String path, @Nullable String body, Map<String, String> headers, Duration budget) {
         return send(
-                (node, timeout, inlineWait) ->
-                        attempt(request(method, path, body, Map.of(), node, timeout), inlineWait),
+                (node, timeout, inlineWait) -> attempt(request(method, path, body, headers, node, timeout), inlineWait),
                 RequestBudget.of(budget));
     }
 
@@ -201,7 +207,13 @@ public final class CoordinatorTransport {
                             request("POST", path, body, mode.headers(headers, timeout), node, timeout),
                             caller.equals(Thread.currentThread()) ? inlineWait : Duration.ZERO);
                     return batcherFor(node, mode, commit.needsVotes())
-                            .submit(commit, new CommitBatcher.SingleRequest(body.length(), timeout, sendUnbatched));
+                            .submit(
+                                    commit,
+                                    new CommitBatcher.SingleRequest(
+                                            body.length(),
+                                            headers.getOrDefault(OriginHeader.NAME, ""),
+                                            timeout,
+                                            sendUnbatched));
                 },
                 requestBudget);
     }

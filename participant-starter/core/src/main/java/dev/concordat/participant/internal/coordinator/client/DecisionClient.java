@@ -33,10 +33,10 @@ final class DecisionClient {
             TransactionId transaction,
             List<BranchRequest> branches,
             Map<BranchId, Long> receipts,
-            Map<String, String> traceHeaders,
+            Map<String, String> otherHeaders,
             RequestBudget requestBudget,
             CommitMode mode) {
-        Map<String, String> headers = new HashMap<>(traceHeaders);
+        Map<String, String> headers = new HashMap<>(otherHeaders);
         if (!receipts.isEmpty()) {
             headers.put(ReceiptsHeader.NAME, ReceiptsHeader.format(receipts, null));
         }

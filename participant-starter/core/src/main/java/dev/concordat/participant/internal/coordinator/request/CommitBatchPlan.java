@@ -6,8 +6,10 @@ import dev.concordat.protocol.ProblemType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,9 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
     /** Overhead per commit in bytes, in addition to its own request. */
     private static final int OVERHEAD_BYTES = 200;
 
+    /** The limit on the distinct origins of a batch. They share one header, and servers and proxies accept about 8 KB of headers. */
+    private static final int MAX_ORIGIN_BYTES = 2_048;
+
     private final int maxInFlight;
     private final Queue<C> waiting = new ArrayDeque<>();
     private int inFlight;
@@ -58,6 +63,11 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
 
         /** Returns the length of the commit's own request, in characters. */
         int length();
+
+        /** Returns the header value that names the commit's origin, if it has one. */
+        default @Nullable String origin() {
+            return null;
+        }
 
         /** Whether a caller still waits for the response. */
         boolean isAwaited();
@@ -100,9 +110,13 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
             return batch;
         }
         int remainingBytes = Limits.MAX_BODY_BYTES;
+        int remainingOriginBytes = MAX_ORIGIN_BYTES;
+        Set<String> origins = new HashSet<>();
         while (!waiting.isEmpty() && batch.size() < (batching ? Limits.MAX_COMMITS : 1)) {
             remainingBytes -= waiting.element().length() + OVERHEAD_BYTES;
-            if (remainingBytes < 0 && !batch.isEmpty()) {
+            String origin = waiting.element().origin();
+            remainingOriginBytes -= origin != null && origins.add(origin) ? origin.length() : 0;
+            if ((remainingBytes < 0 || remainingOriginBytes < 0) && !batch.isEmpty()) {
                 break;
             }
             C first = waiting.remove();

@@ -46,6 +46,7 @@ final class RecordedCommit {
                             clusters.get(scope.cluster()).client())
                     .acquire(
                             scope.transaction(),
+                            scope.begunBy().toWire(),
                             Duration.ZERO,
                             wait -> new TransactionLocksRequest(List.of(name), null, timeout, null, null));
             return reply.isOk() ? Optional.empty() : Optional.of(causeOf(reply));

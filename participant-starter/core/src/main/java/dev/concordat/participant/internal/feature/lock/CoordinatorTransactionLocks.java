@@ -97,6 +97,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
             return client.get()
                     .acquire(
                             holder,
+                            scope.begunBy().toWire(),
                             wait,
                             remaining -> new TransactionLocksRequest(
                                     locks,

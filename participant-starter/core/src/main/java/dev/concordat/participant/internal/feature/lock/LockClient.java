@@ -11,6 +11,8 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.WaitsRequest;
 import dev.concordat.protocol.WaitsResponse;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
@@ -65,9 +67,12 @@ public final class LockClient {
 
     /** Acquires transaction locks; {@code request} builds the body for the wait that remains, which is null for none. */
     public Reply acquire(
-            TransactionId transaction, Duration maxWait, Function<@Nullable Duration, TransactionLocksRequest> request)
+            TransactionId transaction,
+            @Nullable Origin origin,
+            Duration maxWait,
+            Function<@Nullable Duration, TransactionLocksRequest> request)
             throws InterruptedException {
-        return put("/v1/transactions/" + transaction + "/locks", maxWait, request);
+        return put("/v1/transactions/" + transaction + "/locks", OriginHeader.of(origin), maxWait, request);
     }
 
     /** Enlists a branch in a transaction that a lock request has begun. */
@@ -79,7 +84,8 @@ public final class LockClient {
     /** Acquires a timed lock. */
     public Reply acquire(LockName name, String holder, Duration ttl, Duration maxWait) throws InterruptedException {
         return sendForLock(
-                name, path -> put(path, maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining)));
+                name,
+                path -> put(path, Map.of(), maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining)));
     }
 
     /** Renews a timed lock. With its token, a late duplicate cannot acquire it again. */
@@ -133,7 +139,8 @@ public final class LockClient {
      * An acquisition is not hedged: a node that waits is expected to be slow, and a duplicate that arrives after the release
      * would acquire a timed lock again. It moves to the next node only after a failure.
      */
-    private Reply put(String path, Duration maxWait, Function<@Nullable Duration, ?> request)
+    private Reply put(
+            String path, Map<String, String> headers, Duration maxWait, Function<@Nullable Duration, ?> request)
             throws InterruptedException {
         // A request that is sent and then cancelled may still be granted.
         if (Thread.interrupted()) {
@@ -145,7 +152,7 @@ public final class LockClient {
                     Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
             String body = json.write(request.apply(remaining.isZero() ? null : remaining));
             RequestResult result =
-                    transport.sendAndWait(nodeOffset, "PUT", path, Map.of(), body, remaining.plus(BUDGET));
+                    transport.sendAndWait(nodeOffset, "PUT", path, headers, body, remaining.plus(BUDGET));
             boolean exhausted =
                     nodeOffset >= transport.nodeCount() - 1 && System.nanoTime() - deadline > BUDGET.toNanos();
             if (result instanceof RequestResult.Responded || exhausted) {

@@ -12,6 +12,8 @@ import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
@@ -75,8 +77,9 @@ public final class SagaClient {
         }
     }
 
-    Reply begin(TransactionId saga, @Nullable String name, Duration timeout) {
-        return send("PUT", SAGAS + saga, json.write(new BeginRequest(name, timeout)));
+    Reply begin(TransactionId saga, @Nullable String name, @Nullable Origin origin, Duration timeout) {
+        return reply(transport.send(
+                "PUT", SAGAS + saga, json.write(new BeginRequest(name, timeout)), OriginHeader.of(origin), BUDGET));
     }
 
     Reply enlist(TransactionId saga, BranchRequest branch) {
@@ -105,7 +108,10 @@ public final class SagaClient {
     }
 
     private Reply send(String method, String path, @Nullable String body) {
-        RequestResult result = transport.send(method, path, body, BUDGET);
+        return reply(transport.send(method, path, body, BUDGET));
+    }
+
+    private Reply reply(RequestResult result) {
         if (!(result instanceof RequestResult.Responded response)) {
             return new Reply(0, result instanceof RequestResult.Lost, JsonValue.MISSING, result.toString());
         }

@@ -93,7 +93,11 @@ public final class SagaLocks implements TransactionLocks {
         SagaClient home = new SagaClient(clusters.defaultCluster());
         TransactionId holder = ids.next();
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
-        require(home.begin(holder, HolderLinks.NAME_PREFIX + scope.cluster().id(), timeout));
+        require(home.begin(
+                holder,
+                HolderLinks.NAME_PREFIX + scope.cluster().id(),
+                scope.begunBy().toWire(),
+                timeout));
         require(home.enlist(holder, link(scope.transaction())));
         // Only keeps it from counting as abandoned, so a failure does not matter.
         home.suspend(holder, new SuspendRequest(0, null, null));

@@ -41,7 +41,7 @@ public final class Sagas implements TransactionFeature {
     public <T extends @Nullable Object, E extends Throwable> T begin(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> work, Next next) throws E {
         BranchScope scope = options.resume() == null
-                ? beginAtCoordinators(inClusterWithLocks(next.scope()), options)
+                ? beginAtCoordinators(inClusterWithLocks(next.scope()), options, next)
                 : resume(options.resume(), next.scope(), options);
         return next.proceed(scope, transaction -> {
             SagaContext.of(scope).orElseThrow().setBeforeBody(false);
@@ -90,9 +90,15 @@ public final class Sagas implements TransactionFeature {
     }
 
     /** Begins the scope's transaction as a saga at the coordinators. One that is begun without a response ends at its deadline. */
-    private BranchScope beginAtCoordinators(BranchScope scope, GlobalTransactionOptions options) {
+    private BranchScope beginAtCoordinators(BranchScope scope, GlobalTransactionOptions options, Next next) {
+        next.configure(scope);
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
-        SagaClient.Reply reply = coordinators(scope).begin(scope.transaction(), wireName(options.name()), timeout);
+        SagaClient.Reply reply = coordinators(scope)
+                .begin(
+                        scope.transaction(),
+                        wireName(options.name()),
+                        scope.begunBy().toWire(),
+                        timeout);
         if (reply.isLost()) {
             clusters.get(scope.cluster()).recordFailure();
         }
@@ -110,7 +116,7 @@ public final class Sagas implements TransactionFeature {
     private static @Nullable String wireName(@Nullable String name) {
         return name == null || name.isBlank()
                 ? null
-                : name.substring(0, Math.min(name.length(), MAX_NAME)).replaceAll("\\p{Cc}", " ");
+                : name.substring(0, Math.min(name.length(), MAX_NAME)).replaceAll("[\\p{Cc}\\p{Cs}]", " ");
     }
 
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */

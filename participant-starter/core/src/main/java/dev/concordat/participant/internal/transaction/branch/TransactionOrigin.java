@@ -1,8 +1,10 @@
 package dev.concordat.participant.internal.transaction.branch;
 
 import dev.concordat.protocol.internal.DisplayNames;
+import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.StructuredField;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a transaction began. Both names are bounded and printable, because they reach logs, headers and the console.
@@ -26,6 +28,11 @@ public record TransactionOrigin(String service, String method) {
         return parameters.get(SERVICE) instanceof String service && parameters.get(METHOD) instanceof String method
                 ? new TransactionOrigin(DisplayNames.decode(service), DisplayNames.decode(method))
                 : UNKNOWN;
+    }
+
+    /** Returns the origin for the coordinators' record, or null if it is unknown. */
+    public @Nullable Origin toWire() {
+        return service.isEmpty() || method.isEmpty() ? null : new Origin(service, method);
     }
 
     /** Returns the parameters to append to the header. */

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -42,6 +43,7 @@ final class AbortRetries {
 
     private record Abort(
             TransactionId transaction,
+            @Nullable Origin origin,
             String reason,
             List<BranchRequest> branches,
             long expiryNanos,
@@ -57,7 +59,7 @@ final class AbortRetries {
     }
 
     boolean add(TransactionId transaction, String reason, List<BranchRequest> branches, Duration limit) {
-        return add(transaction, reason, branches, limit, committed -> {});
+        return add(transaction, null, reason, branches, limit, committed -> {});
     }
 
     /**
@@ -69,6 +71,7 @@ final class AbortRetries {
      */
     synchronized boolean add(
             TransactionId transaction,
+            @Nullable Origin origin,
             String reason,
             List<BranchRequest> branches,
             Duration limit,
@@ -76,7 +79,7 @@ final class AbortRetries {
         if (closed || queue.size() >= capacity) {
             return false;
         }
-        queue.add(new Abort(transaction, reason, branches, System.nanoTime() + limit.toNanos(), onDecision));
+        queue.add(new Abort(transaction, origin, reason, branches, System.nanoTime() + limit.toNanos(), onDecision));
         if (sender == null) {
             sender = DaemonThreads.start("concordat-abort-retries", this::run);
         }
@@ -130,7 +133,8 @@ final class AbortRetries {
 
     private boolean send(Abort abort, Duration budget) {
         try {
-            CommitReply reply = coordinators.abort(abort.transaction(), abort.reason(), abort.branches(), budget);
+            CommitReply reply =
+                    coordinators.abort(abort.transaction(), abort.origin(), abort.reason(), abort.branches(), budget);
             boolean decided = isDecision(reply);
             if (decided) {
                 LOG.info(

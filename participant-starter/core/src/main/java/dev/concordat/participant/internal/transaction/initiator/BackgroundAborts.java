@@ -71,6 +71,7 @@ public final class BackgroundAborts {
                         .computeIfAbsent(cluster, key -> new AbortRetries(key.client()))
                         .add(
                                 scope.transaction(),
+                                scope.begunBy().toWire(),
                                 reason,
                                 branches,
                                 scope.timeLeft().plus(RESEND_MARGIN),

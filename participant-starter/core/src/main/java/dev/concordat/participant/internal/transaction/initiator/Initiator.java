@@ -211,6 +211,7 @@ public final class Initiator {
             reply = coordinators(scope)
                     .commit(
                             scope.transaction(),
+                            scope.begunBy().toWire(),
                             branches,
                             scope.branches().receipts(),
                             settings.decisionBudget(),
@@ -280,7 +281,13 @@ public final class Initiator {
                 sanitizeReason(abort.cause().reason() + ": " + abort.cause().detail());
         CommitReply reply = NO_REPLY;
         try {
-            reply = coordinators(scope).abort(scope.transaction(), reason, abort.branches(), settings.abortBudget());
+            reply = coordinators(scope)
+                    .abort(
+                            scope.transaction(),
+                            scope.begunBy().toWire(),
+                            reason,
+                            abort.branches(),
+                            settings.abortBudget());
         } finally {
             if (!AbortRetries.isDecision(reply)) {
                 aborts.add(scope, reason, abort.branches(), reply);

@@ -52,7 +52,7 @@ class BatchedConversationsTest {
         TransactionId id = TransactionId.of(replies.size(), new byte[TransactionId.RANDOM_BYTES]);
         Map<BranchId, Long> receipts = branch.vote() == null ? Map.of(new BranchId("1"), 7L) : Map.of();
         replies.add(CompletableFuture.supplyAsync(
-                () -> client.commit(id, List.of(branch), receipts, BUDGET, BUDGET, false, null), callers));
+                () -> client.commit(id, null, List.of(branch), receipts, BUDGET, BUDGET, false, null), callers));
     }
 
     /** Keeps single commits waiting, and adds pairs of commits until a batch is sent. Returns that batch. */

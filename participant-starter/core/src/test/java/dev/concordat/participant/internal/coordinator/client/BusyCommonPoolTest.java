@@ -73,9 +73,9 @@ class BusyCommonPoolTest {
         CommitBatcher groups = new CommitBatcher(
                 CommitBatchPlan.MAX_IN_FLIGHT,
                 System::nanoTime,
-                (path, body, timeout) -> new CompletableFuture<>(),
+                (path, body, headers, timeout) -> new CompletableFuture<>(),
                 new ClientThreads()::schedule);
-        CommitBatcher.SingleRequest hangs = new CommitBatcher.SingleRequest(1, BUDGET, () -> {
+        CommitBatcher.SingleRequest hangs = new CommitBatcher.SingleRequest(1, "", BUDGET, () -> {
             sent.incrementAndGet();
             return new CompletableFuture<RequestResult>();
         });

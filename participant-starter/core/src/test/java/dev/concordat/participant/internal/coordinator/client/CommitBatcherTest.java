@@ -10,9 +10,12 @@ import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -30,18 +33,21 @@ class CommitBatcherTest {
     private record SentRequest(String path, List<String> transactions, CompletableFuture<RequestResult> response) {}
 
     private final List<SentRequest> sent = new ArrayList<>();
+    private final List<String> origins = new ArrayList<>();
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 7);
     private final List<Runnable> scheduled = new ArrayList<>();
     private final CommitBatcher groups = new CommitBatcher(
             CommitBatchPlan.MAX_IN_FLIGHT, now::get, this::post, (task, delay) -> scheduled.add(task));
 
-    private CompletableFuture<RequestResult> post(String path, String body, Duration timeout) {
+    private CompletableFuture<RequestResult> post(
+            String path, String body, Map<String, String> headers, Duration timeout) {
         List<String> transactions = JsonMapper.shared()
                 .readTree(body)
                 .path("commits")
                 .valueStream()
                 .map(commit -> commit.path("transaction").asString())
                 .toList();
+        origins.add(headers.getOrDefault(OriginHeader.NAME, ""));
         return sent(path, transactions);
     }
 
@@ -64,10 +70,15 @@ class CommitBatcherTest {
     }
 
     private CompletableFuture<RequestResult> submit(String transaction, int length) {
+        return submit(transaction, length, "");
+    }
+
+    private CompletableFuture<RequestResult> submit(String transaction, int length, String origin) {
         CommitBatch.Item commit = new CommitBatch.Item(
                 transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null, null);
         return groups.submit(
-                commit, new CommitBatcher.SingleRequest(length, TIMEOUT, () -> sent("alone", List.of(transaction))));
+                commit,
+                new CommitBatcher.SingleRequest(length, origin, TIMEOUT, () -> sent("alone", List.of(transaction))));
     }
 
     private List<CompletableFuture<RequestResult>> submit(int from, int to) {
@@ -96,6 +107,40 @@ class CommitBatcherTest {
 
     private static String response(String transaction, int status, String body) {
         return "{\"transaction\":\"" + transaction + "\",\"status\":" + status + ",\"body\":" + body + "}";
+    }
+
+    private static String origin(String name) {
+        return OriginHeader.of(new Origin("orders", name)).getOrDefault(OriginHeader.NAME, "");
+    }
+
+    @Test
+    void fullBatchOfOneLongNameIsOneRequest() {
+        occupy();
+        String name = "\u20ac".repeat(100);
+        for (int i = 0; i < Limits.MAX_COMMITS; i++) {
+            var unused = submit("t" + i, 100, origin(name));
+        }
+
+        advance(CommitBatchPlan.MAX_LINGER);
+
+        assertThat(sent.get(sent.size() - 1).transactions()).hasSize(Limits.MAX_COMMITS);
+        assertThat(OriginHeader.read(origins.get(origins.size() - 1), Limits.MAX_COMMITS))
+                .containsOnly(new Origin("orders", name));
+    }
+
+    @Test
+    void splitsABatchWhoseDistinctNamesWouldExceedTheHeaderLimit() {
+        occupy();
+        String name = "\u20ac".repeat(90);
+        for (int i = 0; i < 10; i++) {
+            var unused = submit("t" + i, 100, origin(name + i));
+        }
+
+        advance(CommitBatchPlan.MAX_LINGER);
+
+        assertThat(sent.get(1).transactions()).containsExactly("t0", "t1");
+        assertThat(OriginHeader.read(origins.get(1), 2))
+                .containsExactly(new Origin("orders", name + 0), new Origin("orders", name + 1));
     }
 
     @Test
@@ -182,7 +227,7 @@ class CommitBatcherTest {
             CommitBatch.Item commit =
                     new CommitBatch.Item(transaction, List.of(), null, "\"".repeat(Limits.MAX_BODY_BYTES / 4));
             var unused = groups.submit(
-                    commit, new CommitBatcher.SingleRequest(1, TIMEOUT, () -> sent("alone", List.of(transaction))));
+                    commit, new CommitBatcher.SingleRequest(1, "", TIMEOUT, () -> sent("alone", List.of(transaction))));
         }
 
         sent.get(0).response().complete(committed());
@@ -375,7 +420,7 @@ class CommitBatcherTest {
         CommitBatch.Item commit = new CommitBatch.Item("t", List.of(), null, null);
 
         CompletableFuture<RequestResult> reply =
-                groups.submit(commit, new CommitBatcher.SingleRequest(0, TIMEOUT, () -> {
+                groups.submit(commit, new CommitBatcher.SingleRequest(0, "", TIMEOUT, () -> {
                     throw new IllegalStateException("no token");
                 }));
 
