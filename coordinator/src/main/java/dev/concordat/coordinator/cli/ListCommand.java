@@ -2,7 +2,6 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.DurationText;
 import java.net.URLEncoder;
@@ -15,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,7 +35,7 @@ final class ListCommand implements ShellCommand {
     @Option(names = "--participant", paramLabel = "NAME", description = "with a branch of this participant")
     private @Nullable String participant;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "that was begun under this name")
+    @Option(names = "--name", paramLabel = "NAME", description = "with exactly this name")
     private @Nullable String name;
 
     @Option(names = "--older-than", paramLabel = "DURATION", description = "such as 90s, 5m, 2h or PT5M")
@@ -50,14 +50,20 @@ final class ListCommand implements ShellCommand {
     @Override
     public Verdict run(Session session) {
         JsonNode page = page(session);
-        List<TransactionView> views =
-                page.path("items").valueStream().map(TransactionReader::view).toList();
+        List<ShownTransaction> shown =
+                page.path("items").valueStream().map(ShownTransaction::of).toList();
+        List<TransactionView> views = shown.stream().map(ShownTransaction::view).toList();
         String next = page.path("next").asString("");
-        session.print(page, () -> text(views, session.now()) + hints(views, next, session));
+        session.print(page, () -> text(shown, session.now()) + hints(views, next, session));
         return Verdict.CLEAN;
     }
 
-    private record Item(String cluster, JsonNode json, TransactionView view) {}
+    private record Item(String cluster, JsonNode json, ShownTransaction shown) {
+
+        TransactionView view() {
+            return shown.view();
+        }
+    }
 
     /**
      * The JSON output for several clusters.
@@ -75,7 +81,7 @@ final class ListCommand implements ShellCommand {
         Sessions.Results<JsonNode> pages = sessions.queryAll(this::page);
         List<Item> all = new ArrayList<>();
         pages.values().forEach((cluster, page) -> page.path("items")
-                .forEach(item -> all.add(new Item(cluster, item, TransactionReader.view(item)))));
+                .forEach(item -> all.add(new Item(cluster, item, ShownTransaction.of(item)))));
         all.sort(Comparator.comparing((Item item) -> item.view().transaction()).reversed());
         // Beyond the end of a cluster's page, its older transactions would be missing from the merged list.
         String end = pages.values().values().stream()
@@ -103,16 +109,32 @@ final class ListCommand implements ShellCommand {
     }
 
     private static String table(List<Item> items, Instant now) {
-        Table table = new Table("transaction", "cluster", "status", ">age", ">branches", "waits for", "name");
-        items.forEach(item -> table.addRow(
-                item.view().transaction(),
-                item.cluster(),
-                item.view().status(),
-                Ages.since(item.view().createdAt(), now),
-                item.view().branches().size(),
-                waitsFor(item.view()),
-                Objects.requireNonNullElse(item.view().name(), "")));
+        Table table = new Table(withColumns("transaction", "cluster"));
+        items.forEach(
+                item -> table.addRow(withCells(item.shown(), now, item.view().transaction(), item.cluster())));
         return items.isEmpty() ? text(List.of(), now) : table.toString();
+    }
+
+    private static String[] withColumns(String... first) {
+        return Stream.concat(
+                        Stream.of(first),
+                        Stream.of("status", ">age", ">branches", "waits for", "name", "initiator", "reason"))
+                .toArray(String[]::new);
+    }
+
+    private static Object[] withCells(ShownTransaction shown, Instant now, String... first) {
+        TransactionView view = shown.view();
+        return Stream.concat(
+                        Stream.of(first),
+                        Stream.of(
+                                view.status(),
+                                Ages.since(view.createdAt(), now),
+                                view.branches().size(),
+                                waitsFor(view),
+                                Objects.requireNonNullElse(view.name(), ""),
+                                shown.initiator(),
+                                shown.reason()))
+                .toArray();
     }
 
     private JsonNode page(Session session) {
@@ -146,18 +168,13 @@ final class ListCommand implements ShellCommand {
         }
     }
 
-    static String text(List<TransactionView> views, Instant now) {
-        if (views.isEmpty()) {
+    private static String text(List<ShownTransaction> transactions, Instant now) {
+        if (transactions.isEmpty()) {
             return "No transaction matches.\n";
         }
-        Table table = new Table("transaction", "status", ">age", ">branches", "waits for", "name");
-        views.forEach(view -> table.addRow(
-                view.transaction(),
-                view.status(),
-                Ages.since(view.createdAt(), now),
-                view.branches().size(),
-                waitsFor(view),
-                Objects.requireNonNullElse(view.name(), "")));
+        Table table = new Table(withColumns("transaction"));
+        transactions.forEach(
+                shown -> table.addRow(withCells(shown, now, shown.view().transaction())));
         return table.toString();
     }
 

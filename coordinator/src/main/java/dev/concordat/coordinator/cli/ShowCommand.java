@@ -4,7 +4,6 @@ import dev.concordat.coordinator.cli.UndecidedTransactions.BranchRef;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorResponse;
-import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.util.ArrayList;
@@ -32,8 +31,8 @@ final class ShowCommand implements ShellCommand {
                     .orElseThrow(() -> TransactionLookup.notFoundFailure(session, transaction, response));
             session.print(open, () -> TransactionText.ofOpen(open, session.now(), session.invocation()));
         } else {
-            TransactionView view = TransactionReader.view(response.body());
-            session.print(view, () -> text(session, view));
+            ShownTransaction shown = ShownTransaction.of(response.body());
+            session.print(response.body(), () -> text(session, shown));
         }
         return Verdict.CLEAN;
     }
@@ -46,11 +45,12 @@ final class ShowCommand implements ShellCommand {
                 : Optional.empty();
     }
 
-    private static String text(Session session, TransactionView view) {
+    private static String text(Session session, ShownTransaction shown) {
+        TransactionView view = shown.view();
         Optional<UndecidedTransactions.Transaction> open = view.status().equals("active")
                 ? UndecidedTransactions.find(session.coordinators(), TransactionId.parse(view.transaction()))
                 : Optional.empty();
-        return TransactionText.of(view, unlisted(session, view), session.now(), session.invocation())
+        return TransactionText.of(shown, unlisted(session, view), session.now(), session.invocation())
                 + open.map(found -> "\nIt is open: " + found.describe(session.now()) + ".\n")
                         .orElse("");
     }
@@ -90,9 +90,8 @@ final class ShowCommand implements ShellCommand {
                             + TransactionText.ofOpen(open, owner.now(), owner.invocation()));
                 });
             } else {
-                TransactionView view = TransactionReader.view(response.body());
-                documents.add(Session.withClusterField(cluster, view));
-                text.append("cluster " + cluster + "\n" + text(owner, view));
+                documents.add(Session.withClusterField(cluster, response.body()));
+                text.append("cluster " + cluster + "\n" + text(owner, ShownTransaction.of(response.body())));
             }
         });
         if (documents.isEmpty()) {

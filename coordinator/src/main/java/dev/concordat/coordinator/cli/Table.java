@@ -16,13 +16,24 @@ final class Table {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final List<Boolean> rightAligned;
+    private final int maxCellWidth;
 
     /**
-     * Creates a table.
+     * Creates a table that cuts long cells.
      *
      * @param headings the column headings; those of numeric columns begin with {@code >}
      */
     Table(String... headings) {
+        this(MAX_CELL_WIDTH, headings);
+    }
+
+    /** Creates a table that shows every cell in full. */
+    static Table uncut(String... headings) {
+        return new Table(Integer.MAX_VALUE, headings);
+    }
+
+    private Table(int maxCellWidth, String... headings) {
+        this.maxCellWidth = maxCellWidth;
         rightAligned = Arrays.stream(headings)
                 .map(heading -> heading.startsWith(RIGHT_ALIGN_PREFIX))
                 .toList();
@@ -37,8 +48,8 @@ final class Table {
                 .toList());
     }
 
-    private static String truncate(String cell) {
-        return cell.length() <= MAX_CELL_WIDTH ? cell : cell.substring(0, MAX_CELL_WIDTH - 1) + "…";
+    private String truncate(String cell) {
+        return cell.length() <= maxCellWidth ? cell : cell.substring(0, maxCellWidth - 1) + "…";
     }
 
     @Override

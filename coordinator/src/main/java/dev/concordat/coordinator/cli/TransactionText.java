@@ -19,20 +19,25 @@ final class TransactionText {
     private TransactionText() {}
 
     static String of(TransactionView view, Instant now, Invocation invocation) {
-        return of(view, List.of(), now, invocation);
+        return of(ShownTransaction.of(view), List.of(), now, invocation);
     }
 
     /** Also names the branches that the commit is known to have omitted. */
-    static String of(TransactionView view, List<BranchRef> unlisted, Instant now, Invocation invocation) {
+    static String of(ShownTransaction shown, List<BranchRef> unlisted, Instant now, Invocation invocation) {
+        TransactionView view = shown.view();
         StringBuilder text = new StringBuilder((view.saga() == null ? "transaction " : "saga ") + view.transaction()
                 + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
                 + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
                 + (view.reason() == null ? "" : ", " + view.reason())
+                + (shown.cause().isEmpty() ? "" : "\nCause: " + Printable.of(shown.cause()))
                 + "\n" + Advice.describeState(view) + "\n");
         unlisted.forEach(
                 branch -> text.append(Printable.of("Branch " + branch.branch() + " of " + branch.participant()))
                         .append(" was rolled back, because the commit omitted it.\n"));
         text.append("begun ").append(relativeTime(view.createdAt(), now));
+        if (!shown.initiator().isEmpty()) {
+            text.append(" by ").append(Printable.of(shown.initiator()));
+        }
         if (view.decidedAt() != null) {
             text.append(", decided ").append(relativeTime(view.decidedAt(), now));
         }
@@ -64,7 +69,7 @@ final class TransactionText {
         if (view.branches().isEmpty()) {
             return "no branches\n";
         }
-        Table table = new Table("branch", "participant", "vote", "state", ">attempts", "next attempt");
+        Table table = Table.uncut("branch", "participant", "vote", "state", ">attempts", "next attempt");
         view.branches().stream()
                 .sorted(Comparator.comparing(branch -> view.saga() == null && !ParticipantBacklog.isOpen(branch)))
                 .forEach(branch -> table.addRow(
@@ -89,13 +94,18 @@ final class TransactionText {
     }
 
     private static String timeline(TransactionView view, Instant now) {
-        Table table = new Table("when", ">ago", "what");
+        Table table = Table.uncut("when", ">ago", "what");
         view.timeline()
                 .forEach(event -> table.addRow(
                         event.at().truncatedTo(ChronoUnit.SECONDS),
                         Ages.since(event.at(), now),
-                        event.event() + (event.detail() == null ? "" : ": " + event.detail())));
+                        event.event() + (event.detail() == null ? "" : ": " + withReasonOnce(event.detail()))));
         return table.toString();
+    }
+
+    /** Versions up to 0.9 have stored this reason twice. */
+    private static String withReasonOnce(String detail) {
+        return detail.replaceFirst("^requested: (?=requested: )", "");
     }
 
     private static String relativeTime(Instant time, Instant now) {

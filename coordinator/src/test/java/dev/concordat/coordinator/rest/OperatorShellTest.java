@@ -7,11 +7,13 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.log.BackupCodec;
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.OriginHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -386,6 +388,30 @@ class OperatorShellTest {
         assertThat(cluster.path("nodes").path(0).path("condition").asString()).isEqualTo("ready");
         assertThat(cluster.has("lostUntil")).isFalse();
         assertThat(run("cluster").out()).contains("n1 leads", " GB", "ready");
+    }
+
+    @Test
+    void listAndShowHaveTheNameTheInitiatorAndTheCause() {
+        await().until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
+        String id = node.newId().value();
+        String cause = "the work failed: com.example." + "deep.".repeat(30) + "NotFound";
+        node.send(
+                "POST",
+                "/v1/transactions/" + id + "/abort",
+                "{\"reason\":\"requested: " + cause + "\"}",
+                "Content-Type",
+                "application/json",
+                "Authorization",
+                "Bearer 0perator",
+                OriginHeader.NAME,
+                "\"Orders.place\";initiator=\"orders\"");
+
+        assertThat(run("list", "--name=Orders.place").out())
+                .containsPattern(id + " .* Orders.place +orders +the work failed");
+        assertThat(run("show", id).out())
+                .contains("(Orders.place)", " by orders", "Cause: " + cause, "abort-decided: requested: " + cause);
+        assertThat(run("show", id, "--json").json().path("initiator").asString())
+                .isEqualTo("orders");
     }
 
     @Test
