@@ -64,6 +64,10 @@ export async function download(path) {
 const at = id => `/v1/transactions/${encodeURIComponent(id)}`
 
 export const transactions = filter => get(query('/v1/transactions', filter))
+
+/** Lists the newest transactions whose decision is to abort, as one page for each of their two states. */
+export const aborts = filter => Promise.all(['aborting', 'aborted'].map(status => transactions({ ...filter, status })))
+
 export const runningSagas = async () => (await get('/v1/sagas')).items
 export const participants = async () => (await get('/v1/participants')).participants
 export const locks = after => get(query('/v1/locks', { after }))

@@ -1,5 +1,6 @@
 /** Pure functions that explain a transaction's problem in plain words and name the safe next step. */
 
+import { abortDetail } from './aborts.js'
 import { list, plural } from './format.js'
 
 const PATIENCE = 5_000
@@ -41,7 +42,7 @@ const REASONS = {
   'participant-unreachable': 'a participant could not be reached for its vote',
   'prepare-timeout': 'a participant gave no usable vote in time',
   'deadline-passed': 'its deadline passed before a commit was requested',
-  requested: 'its initiator requested it',
+  requested: 'its initiator or an operator requested it',
   'in-doubt-inquiry': 'a participant timed out waiting for the commit',
   deadlock: 'it was chosen as the victim of a deadlock',
 }
@@ -155,8 +156,6 @@ function committed(transaction) {
   return transaction.branches.length ? 'It is committed, with every branch that its commit listed.' : 'It is committed, and its commit listed no branch.'
 }
 
-const abortDetail = transaction => transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
-
 /** Returns both numbers and the possible causes, if a plain REST caller's commit had the wrong number of calls. */
 function miscount(transaction) {
   const [, expected, reported, causes] = (transaction.reason === 'vote-refused' && /^call-count: \D+(\d+)\D+(\d+)\. (.*)$/s.exec(abortDetail(transaction))) || []
@@ -193,13 +192,9 @@ export function explainMiscount(transaction) {
 function aborted(transaction) {
   // A summary lacks the detail that distinguishes these two.
   const reason = transaction.summary && transaction.reason === 'vote-refused' ? 'a branch could not commit, or the number of calls was wrong' : REASONS[transaction.reason]
-  const detail = abortDetail(transaction)
-  return {
-    ...quiet(`It is aborted, because ${reason ?? 'an abort was decided'}.`, transaction.saga
-      ? 'Nothing to do here: its steps are cancelled.'
-      : 'Nothing to do here: none of its branches took effect. Writes outside them remain, such as those of a service without the starter. An instance that is frozen or unreachable may still hold its locks.'),
-    meaning: detail && `Detail: “${detail}”.`,
-  }
+  return quiet(`It is aborted, because ${reason ?? 'an abort was decided'}.`, transaction.saga
+    ? 'Nothing to do here: its steps are cancelled.'
+    : 'Nothing to do here: none of its branches took effect. Writes outside them remain, such as those of a service without the starter. An instance that is frozen or unreachable may still hold its locks.')
 }
 
 function ended(transaction) {
@@ -215,7 +210,7 @@ function ended(transaction) {
     }
   }
   const ending = transaction.status === 'committed' ? quiet(committed(transaction), 'Nothing to do.') : aborted(transaction)
-  return { ...ending, meaning: [ending.meaning, told].filter(Boolean).join(' ') }
+  return { ...ending, meaning: told }
 }
 
 /** Returns the problem in one sentence, its meaning, and the next step. */

@@ -1,13 +1,17 @@
-/** The overview page: stuck transactions, the leader and the throughput. */
+/** The overview page: stuck transactions, the throughput, frequent aborts and the nodes. */
 
 import * as api from '../api.js'
+import { frequent } from '../aborts.js'
 import { html, nothing } from '../lit.js'
 import { live, now } from '../live.js'
 import { chart } from '../chart.js'
-import { count, duration, list, plural, since } from '../format.js'
+import { ago, count, duration, list, plural, since } from '../format.js'
 import { icon, loading, state, table } from '../ui.js'
 
 const RECENT = 10
+
+/** The overview groups this many of the newest aborts of the last hour, and reloads them at this interval. */
+const ABORTS = { limit: 200, within: 3_600_000, groups: 8, every: 6_000 }
 
 /** Half the default timeout. A younger transaction is probably just running. */
 const OPEN_TOO_LONG = 30_000
@@ -76,17 +80,51 @@ const NODES = [
   { title: 'Address', kind: 'address', cell: node => node.url ?? '–' },
 ]
 
+const ABORT_GROUPS = [
+  { title: 'Name', cell: group => html`
+    <a class="name" href=${api.query('/console/transactions', { name: group.name, cause: group.cause })}>${group.name ?? 'without a name'}</a>` },
+  { title: 'Initiator', cell: group => [...group.initiators].join(', ') },
+  { title: 'Reason', kind: 'reason', cell: group => group.cause },
+  { title: 'Aborts', kind: 'number', cell: group => count(group.count) },
+  { title: 'Latest', kind: 'short', cell: group => ago(group.latest) },
+]
+
+async function recentAborts() {
+  const pages = await api.aborts({ limit: ABORTS.limit })
+  // A transaction that completes between the two requests is on both pages.
+  const distinct = new Map(pages.flatMap(page => page.items).map(one => [one.transaction, one]))
+  return [...distinct.values()]
+    .filter(one => now() - Date.parse(one.decidedAt) < ABORTS.within)
+    .sort((a, b) => Date.parse(b.decidedAt) - Date.parse(a.decidedAt))
+    .slice(0, ABORTS.limit)
+}
+
+const frequentAborts = aborts => html`
+  <h2>Recent aborts</h2>
+  ${aborts.length ? html`
+    ${table('Recent aborts', ABORT_GROUPS, frequent(aborts, ABORTS.groups), group => group.key)}
+    <p class="hint">The most frequent names and reasons among the last ${plural(aborts.length, 'abort')}.</p>`
+    : html`<p class="none">No transaction has aborted recently.</p>`}`
+
 export default ({ paint }) => {
   let cluster = null
+  let aborts = null
+  let abortsDue = 0
   return {
     title: () => 'Overview',
     async poll() {
       cluster = await api.cluster().catch(() => cluster)
       paint()
+      if (performance.now() >= abortsDue) {
+        abortsDue = performance.now() + ABORTS.every
+        aborts = await recentAborts().catch(() => aborts)
+        paint()
+      }
     },
     view: () => html`
       <h1>Overview</h1>
       ${live.pulse && live.stuck ? html`${verdict()}${tiles()}` : loading()}
+      ${aborts ? frequentAborts(aborts) : nothing}
       ${cluster ? html`
         <h2>Nodes</h2>
         ${table('Nodes', NODES, cluster.members.map(member => ({ ...member, heard: heard(member, cluster) })), node => node.node)}

@@ -1,6 +1,7 @@
 /** The page of one transaction: its problem, the next step, and all known details. */
 
 import * as api from '../api.js'
+import { causeOf } from '../aborts.js'
 import { html, nothing } from '../lit.js'
 import { live, now, viewer } from '../live.js'
 import { calls, explain, explainMiscount, explainUnlisted, isOpen, isStep, progress, resolvable } from '../explain.js'
@@ -137,8 +138,10 @@ export default ({ paint, argument: id }) => {
     return html`
       ${shown.fromHistory ? html`<p class="muted">From the history.</p>` : nothing}
       ${shown.summary ? html`<p class="muted">It completed a while ago: only a summary is kept, without most of its timeline.</p>` : nothing}
+      ${shown.reason ? html`<p class="reason"><strong>Reason:</strong> ${causeOf(shown)}</p>` : nothing}
       ${matters()}
       <dl class="facts">
+        ${fact('Initiator', shown.initiator)}
         ${fact('Created', at(shown.createdAt))}
         ${fact(shown.turn?.state === 'suspended' ? 'Suspended' : 'Running since', shown.turn && at(shown.turn.since))}
         ${fact('Decided', shown.decidedAt && html`to ${shown.decision}, ${at(shown.decidedAt)}`)}
@@ -159,7 +162,7 @@ export default ({ paint, argument: id }) => {
         ${table('Events', [
           { title: 'Time', cell: event => html`<time datetime=${event.at} title=${event.at}>${local(event.at)}<span class="muted">.${event.at.slice(20, 23)}</span></time>` },
           { title: 'Event', cell: event => eventInWords(event.event) },
-          { title: 'Detail', cell: event => event.detail ?? '' },
+          { title: 'Detail', cell: event => event.detail?.replace(/^requested: (?=requested: )/, '') ?? '' },
         ], shown.timeline, (event, row) => row)}
       </details>`
   }

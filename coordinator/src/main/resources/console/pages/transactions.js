@@ -1,12 +1,16 @@
 /** The transaction list, newest first: the coordinators' transactions, merged with the history if one is kept. */
 
 import * as api from '../api.js'
+import { causeOf, sharedCause } from '../aborts.js'
 import { html, nothing } from '../lit.js'
 import { ago, local, plural } from '../format.js'
 import { now, viewer } from '../live.js'
 import { failure, loading, status, table, transactionLink } from '../ui.js'
 
 const LIMIT = 50
+
+/** The number of aborts that are searched for one cause. The coordinators have no filter for it. */
+const SEARCHED = 500
 
 /** Milliseconds to wait for the history before the list is shown without it. */
 const PATIENCE = 500
@@ -20,13 +24,15 @@ const COLUMNS = [
     <a class="name" href="/console/transactions/${one.transaction}">${one.name ?? 'without a name'}</a>` },
   // Hidden on phones, because the name links to the same page.
   { title: 'Id', kind: 'spare', cell: one => transactionLink(one.transaction) },
+  { title: 'Initiator', cell: one => one.initiator ?? '–' },
   { title: 'Participants', cell: one => [...new Set(one.branches.map(branch => branch.participant))].join(', ') || '–' },
   { title: 'Created', cell: one => ago(one.createdAt) },
+  { title: 'Reason', kind: 'reason', cell: one => causeOf(one) ?? nothing },
 ]
 
-/** Merges both pages, newest first. The coordinators' entry wins, because it is more recent than the history's. */
+/** Merges both pages, newest first. The coordinators' entry is more recent than the history's, and wins unless it is a summary. */
 export function merged(known, old, limit = LIMIT) {
-  const items = new Map([...(old?.items ?? []), ...known.items].map(one => [one.transaction, one]))
+  const items = new Map([...known.items, ...(old?.items ?? []), ...known.items.filter(one => !one.summary)].map(one => [one.transaction, one]))
   const sorted = [...items.values()].sort((a, b) => (a.transaction < b.transaction ? 1 : -1))
   const more = Boolean(known.next || old?.next) || sorted.length > limit
   // Truncate: beyond the limit, entries that were not fetched from one source may belong between those of the other.
@@ -40,7 +46,7 @@ const isLate = answer => Promise.race([
 ])
 
 export default ({ paint, go, query }) => {
-  const filter = Object.fromEntries(['status', 'participant', 'name', 'before', 'after'].map(name => [name, query.get(name) ?? '']))
+  const filter = Object.fromEntries(['status', 'participant', 'name', 'cause', 'before', 'after'].map(name => [name, query.get(name) ?? '']))
   let shown = null
   let newer = null
   let problem = null
@@ -49,7 +55,10 @@ export default ({ paint, go, query }) => {
   let isWhole = true
 
   async function load() {
-    const { before, ...rest } = filter
+    const { before, cause, ...rest } = filter
+    if (cause) {
+      return withCause()
+    }
     const end = before && new Date(before)
     const olderThan = end && `PT${Math.max(0, (now() - end) / 1000).toFixed(3)}S`
     const old = finished({ ...rest, to: end && end.toISOString(), limit: LIMIT })
@@ -61,6 +70,14 @@ export default ({ paint, go, query }) => {
       paint()
     }
     return merged(known, await old)
+  }
+
+  /** Loads the transactions of one row of the overview's aborts. */
+  async function withCause() {
+    const page = merged(...await api.aborts({ name: filter.name, after: filter.after, limit: SEARCHED }), SEARCHED)
+    const items = page.items.filter(one => (one.name ?? '') === filter.name && sharedCause(one) === filter.cause)
+    past = 'Only transactions that the coordinators retain are listed.'
+    return { items: items.slice(0, LIMIT), next: items.length > LIMIT ? items[LIMIT - 1].transaction : page.next }
   }
 
   /**
@@ -111,7 +128,7 @@ export default ({ paint, go, query }) => {
     event.preventDefault()
     const given = Object.fromEntries(new FormData(event.target))
     const text = given.text.trim()
-    go(ID.test(text) ? `/console/transactions/${text.toUpperCase()}` : address({ ...given, text: '', name: text, after: '' }))
+    go(ID.test(text) ? `/console/transactions/${text.toUpperCase()}` : address({ ...given, text: '', name: text, cause: '', after: '' }))
   }
 
   const option = (value, text, chosen) => html`<option value=${value} ?selected=${value === chosen}>${text}</option>`
@@ -133,6 +150,7 @@ export default ({ paint, go, query }) => {
     view: () => html`
       <h1>Transactions</h1>
       ${form()}
+      ${filter.cause ? html`<p class="reason"><span class="muted">Aborts with the reason</span> ${filter.cause}</p>` : nothing}
       ${problem ? failure(problem) : nothing}
       ${newer && !filter.after ? html`<button class="newer" @click=${() => { shown = newer; newer = null; paint() }}>Show newer transactions</button>` : nothing}
       ${shown ? results() : problem ? nothing : loading()}`,

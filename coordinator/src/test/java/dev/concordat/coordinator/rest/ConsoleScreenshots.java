@@ -7,6 +7,8 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.concordat.coordinator.rest.ConsoleBrowser.View;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
@@ -22,17 +24,19 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Generates the screenshots for the documentation: three nodes, a working bank, a clinic that is down, and a ledger
- * that cannot prove the outcome of its branch. {@code -Dconsole.pictures} names the directory, and {@code
+ * Generates the screenshots for the documentation: three nodes and a working bank for the overview, and then a clinic that
+ * is down and a ledger that cannot prove the outcome of its branch. {@code -Dconsole.pictures} names the directory, and {@code
  * -Dconsole.all-looks=true} adds dark and phone variants.
  */
 @SequentialApplicationTests
 @EnabledIfSystemProperty(named = "console.pictures", matches = ".+")
 class ConsoleScreenshots {
 
-    private static final Duration SCENARIO_DURATION = Duration.ofSeconds(45);
+    private static final Duration HEALTHY_DURATION = Duration.ofSeconds(35);
+    private static final Duration STUCK_DURATION = Duration.ofSeconds(8);
     private static final long PAUSE_NANOS = 60_000_000;
-    private static final List<String> NAMES = List.of("transfer", "monthly rent", "payroll", "refund");
+    private static final List<String> NAMES =
+            List.of("Transfers.transfer", "Rents.collect", "Payroll.pay", "Refunds.refund");
 
     enum Appearance {
         LIGHT(1180, 760, ColorScheme.LIGHT, ""),
@@ -78,13 +82,23 @@ class ConsoleScreenshots {
             register(n1, "bank-a", "a-2", bank.url(), "PT5M");
             register(n1, "bank-b", "b-1", bank.url(), "PT5M");
             register(n1, "ledger", "l-1", ledger.url(), "PT5M");
+            Thread traffic = Thread.startVirtualThread(() -> work(n1));
+            Thread.sleep(HEALTHY_DURATION);
+            capture(browser, leader(n1, n2, n3).base(), "overview");
+
             register(n1, "clinic", "c-1", "http://127.0.0.1:" + Ports.free(), "PT1S");
             stuck = commit(n1, "monthly closing", "bank-a", "ledger");
             commit(n1, "appointment 4711", "bank-b", "clinic");
             commit(n1, "appointment 4712", "bank-a", "clinic");
-            Thread traffic = Thread.startVirtualThread(() -> work(n1));
-            Thread.sleep(SCENARIO_DURATION);
-            capture(browser, leader(n1, n2, n3).base());
+            Thread.sleep(STUCK_DURATION);
+            capture(
+                    browser,
+                    leader(n1, n2, n3).base(),
+                    "in-doubt",
+                    "transactions",
+                    "transaction",
+                    "participants",
+                    "cluster");
             traffic.interrupt();
             traffic.join();
         }
@@ -113,31 +127,47 @@ class ConsoleScreenshots {
             for (int turn = 0; !Thread.currentThread().isInterrupted(); turn++) {
                 String name = NAMES.get(turn * 7 % NAMES.size());
                 callers.execute(
-                        turn % 11 == 5
-                                ? () -> node.post("/v1/transactions/" + node.newId() + "/abort", "{}")
-                                : () -> commit(node, name, "bank-a", "bank-b"));
+                        turn % 70 == 5 ? () -> abort(node, name) : () -> commit(node, name, "bank-a", "bank-b"));
                 LockSupport.parkNanos((long) (PAUSE_NANOS * (1 + Math.sin(turn / 60.0) * 0.6)));
             }
         }
     }
 
     private static String commit(RunningNode node, String name, String first, String second) {
-        String id = node.post("/v1/transactions", "{\"name\":\"" + name + "\"}").text("transaction");
-        node.post("/v1/transactions/" + id + "/commit", """
+        return decide(node, name, "commit", """
                 {"await":"decision","branches":[{"branch":"1","participant":"%s","vote":"prepared"},
                 {"branch":"2","participant":"%s","vote":"prepared"}]}""".formatted(first, second));
+    }
+
+    private static void abort(RunningNode node, String name) {
+        String cause = name.startsWith("Rents")
+                ? "the method threw InsufficientFundsException"
+                : "bank-b responded 404 to a POST";
+        decide(node, name, "abort", "{\"reason\":\"" + cause + "\"}");
+    }
+
+    private static String decide(RunningNode node, String name, String decision, String body) {
+        String id = node.newId().value();
+        String origin = OriginHeader.of(new Origin("payments", name)).getOrDefault(OriginHeader.NAME, "");
+        node.send(
+                "POST",
+                "/v1/transactions/" + id + "/" + decision,
+                body,
+                "Content-Type",
+                "application/json",
+                OriginHeader.NAME,
+                origin);
         return id;
     }
 
-    private void capture(ConsoleBrowser browser, String base) throws IOException {
+    private void capture(ConsoleBrowser browser, String base, String... pages) throws IOException {
         Path target = Path.of(System.getProperty("console.pictures", "."));
         List<Appearance> appearances =
                 Boolean.getBoolean("console.all-looks") ? List.of(Appearance.values()) : List.of(Appearance.LIGHT);
         for (Appearance appearance : appearances) {
             try (View view = browser.open("", appearance.options())) {
                 Page page = view.page();
-                for (String name :
-                        List.of("overview", "in-doubt", "transactions", "transaction", "participants", "cluster")) {
+                for (String name : pages) {
                     String address =
                             switch (name) {
                                 case "overview" -> "";
@@ -149,6 +179,9 @@ class ConsoleScreenshots {
                             .isVisible();
                     assertThat(page.locator("main .loading")).hasCount(0);
                     assertThat(page.getByText("Live from")).hasCount(1);
+                    if (name.equals("overview")) {
+                        assertThat(page.getByLabel("Recent aborts")).isVisible();
+                    }
                     int height = (Integer) page.evaluate(
                             "Math.round(document.querySelector('main').getBoundingClientRect().bottom) + 30");
                     page.setViewportSize(appearance.width, name.equals("transactions") ? appearance.height : height);

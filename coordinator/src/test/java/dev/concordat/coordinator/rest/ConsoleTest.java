@@ -17,6 +17,8 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
@@ -464,6 +466,46 @@ class ConsoleTest {
             }
         }
         throw new AssertionError("the keyboard does not reach " + wanted);
+    }
+
+    private static void abort(String name, String reason) {
+        String origin = OriginHeader.of(new Origin(HOSTILE, name)).getOrDefault(OriginHeader.NAME, "");
+        node.send(
+                "POST",
+                "/v1/transactions/" + node.newId() + "/abort",
+                "{\"reason\":\"requested: " + reason + "\"}",
+                "Content-Type",
+                "application/json",
+                "Authorization",
+                "Bearer " + OPERATOR,
+                OriginHeader.NAME,
+                origin);
+    }
+
+    @Test
+    void overviewLinksAFrequentAbortToItsTransactions() {
+        String cause = "promotion responded 404 & " + HOSTILE;
+        Stream.of(cause, "it timed out", cause, cause).forEach(reason -> abort("place & pay", reason));
+        abort("cancel", cause);
+        try (View view = browser.open(VIEWER, device("desk"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console");
+            Locator group = page.getByLabel("Recent aborts")
+                    .getByRole(AriaRole.ROW)
+                    .filter(new Locator.FilterOptions().setHasText("place & pay"))
+                    .first();
+            assertThat(group.getByRole(AriaRole.CELL)).containsText(new String[] {"place & pay", HOSTILE, cause, "3"});
+
+            group.getByRole(AriaRole.LINK).click();
+            Locator list = page.getByRole(AriaRole.TABLE, named("Transactions"));
+            assertThat(list.locator("td[data-label=Reason]")).hasText(new String[] {cause, cause, cause});
+            assertThat(list.locator("td[data-label=Initiator]").first()).hasText(HOSTILE);
+
+            list.getByRole(AriaRole.LINK).first().click();
+            assertThat(page.locator("main")).containsText("Reason: " + cause);
+            assertThat(page.locator("main .facts")).containsText(HOSTILE);
+            assertThat(page.locator("main img")).hasCount(0);
+        }
     }
 
     @Test
