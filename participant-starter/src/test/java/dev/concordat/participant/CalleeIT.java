@@ -276,7 +276,7 @@ class CalleeIT {
                             bank.bean(Notes.class).write("initiator");
                             return true;
                         }))
-                .hasMessageContaining("could not serialize access")
+                .hasMessageContainingAll("a conflict with another transaction", "SQLSTATE 40001")
                 .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> {
                     assertThat(aborted.reason()).isEqualTo("vote-refused");
                     assertThat(aborted.isTransient()).isTrue();

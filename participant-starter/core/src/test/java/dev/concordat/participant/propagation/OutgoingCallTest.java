@@ -113,7 +113,10 @@ class OutgoingCallTest {
         call.onNoResponse("ConnectException");
 
         assertThat(boundTransaction.registry.rollbackCause())
-                .contains(new AbortCause("lost-call", "no response from http://localhost/rooms: ConnectException"));
+                .contains(new AbortCause(
+                        "lost-call",
+                        "no response from http://localhost/rooms (hotel): ConnectException",
+                        "a call to hotel at localhost got no response (ConnectException)"));
         assertThat(boundTransaction.registry.branchesToAbort())
                 .containsExactly(new BranchRequest("1", "hotel", null, null));
     }

@@ -93,8 +93,19 @@ class CallEndingsIT {
     void abortNamesTheRouteAndTheCauses(Ending ending, Surrounding around, Caller caller) throws Exception {
         EndingCase hidden = new EndingCase(ending, around, caller, false);
 
-        assertThat(hidden.run(boot3, boot4).outcome()).contains("/" + ending, "undone", "error page");
-        assertThat(hidden.run(boot4, boot3).outcome()).contains("/" + ending, "undone", "error page");
+        for (Service callee : List.of(boot3, boot4)) {
+            String outcome =
+                    hidden.run(callee.equals(boot3) ? boot4 : boot3, callee).outcome();
+
+            assertThat(outcome).contains("undone", "error page");
+            if (caller == Caller.PLAIN) {
+                // This outcome is the coordinator's record, which holds no path.
+                assertThat(outcome).doesNotContain("/" + ending);
+                assertThat(callee.process().log()).content().containsPattern("its REST caller.*/" + ending);
+            } else {
+                assertThat(outcome).contains("/" + ending);
+            }
+        }
     }
 
     /** Also the negative control: without the check, the rule is violated. */

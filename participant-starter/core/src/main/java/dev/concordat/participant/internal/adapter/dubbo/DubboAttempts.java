@@ -162,6 +162,7 @@ final class DubboAttempts {
             return;
         }
         boolean failed = exception != null || (status != null && !isStatus(status, DubboAttachments.SUCCEEDED));
+        call.nameError(exception == null ? "an error" : exception.getClass().getName());
         try {
             call.onResponse(failed ? DubboAttachments.FAILED : DubboAttachments.SUCCEEDED, received::values);
         } catch (BranchRefusedException e) {

@@ -99,12 +99,17 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
     synchronized Optional<BranchRefusedException> close(Status status, boolean fromParticipant, Metadata trailers) {
         closed = true;
         if (attempts.isEmpty()) {
+            first.call().nameError("status " + status.getCode());
             // Nothing was sent, so an error says nothing about the server.
             int code = GrpcMapping.httpStatus(status);
             respond(first, code == FAILED ? Problem.UNAVAILABLE : code, fromParticipant, trailers);
         }
         Optional<AttemptTracer> winner = refusal == null ? winner(status, trailers) : Optional.empty();
         for (AttemptTracer attemptTracer : attempts) {
+            attemptTracer
+                    .call
+                    .call()
+                    .nameError("status " + (attemptTracer.status.isOk() ? status : attemptTracer.status).getCode());
             Metadata received = attemptTracer.trailers;
             Status own = attemptTracer.status;
             boolean won = winner.equals(Optional.of(attemptTracer));

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.branch;
 
+import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -89,6 +90,9 @@ public final class EarlyPrepareBranch extends LocalBranch {
                 .local()
                 .recordVote(
                         id(), result.vote(), work, "it could not be prepared: " + SqlStates.describe(result.failure()));
+        if (result.vote() == Vote.REFUSED) {
+            scope().failures().record("a prepare failed: " + FailureSummary.ofVote(result.failure()));
+        }
         if (result.vote() != Vote.PREPARED) {
             rethrow(result.failure());
             return;

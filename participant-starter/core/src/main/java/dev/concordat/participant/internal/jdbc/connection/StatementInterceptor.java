@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
@@ -176,6 +177,7 @@ final class StatementInterceptor {
             return unenlisted.onStatementFailure(e);
         }
         Exception translated = current.openBranch().translateFailure(e);
+        current.scope().failures().record("a statement failed with " + FailureSummary.of(translated));
         current.afterStatement();
         try {
             transaction.requireStillOpen(current, before);

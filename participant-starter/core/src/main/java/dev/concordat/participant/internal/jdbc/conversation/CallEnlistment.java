@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.Conversation.Call;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -7,6 +8,7 @@ import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Vote;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,15 @@ final class CallEnlistment implements HeldEnlistment {
         VoteOutcome result = held.vote();
         if (held.conversation().isStopped()) {
             scope.branches().setRollbackOnly(AbortCode.PARTICIPANT_UNREACHABLE, HeldState.Stopped.REASON);
+        }
+        if (result.vote() == Vote.REFUSED) {
+            String refused =
+                    "branch " + held.key().branch() + " of " + scope.branches().participant() + " refused: ";
+            scope.branches()
+                    .setRollbackOnly(new AbortCause(
+                            AbortCode.VOTE_REFUSED,
+                            refused + held.voteFailure().orElse(result.detail()),
+                            refused + result.detail()));
         }
         boolean hasCalls = held.conversation().hasIncomingCalls();
         return new VoteResult(held.key().branch(), result.vote(), result.detail(), hasCalls);

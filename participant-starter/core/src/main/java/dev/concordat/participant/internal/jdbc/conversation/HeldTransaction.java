@@ -5,7 +5,9 @@ import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.support.LogRate;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -34,6 +36,8 @@ import org.slf4j.LoggerFactory;
 final class HeldTransaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldTransaction.class);
+    private static final LogRate REFUSAL_LINES =
+            new LogRate(count -> LOG.info("More branches refused their vote than were logged, leftOut={}", count));
 
     private final HeldTransactions manager;
     private final BranchTransaction transaction;
@@ -52,6 +56,7 @@ final class HeldTransaction {
     private final ReentrantLock voteLock = new ReentrantLock();
 
     private volatile @Nullable Future<?> timer;
+    private volatile @Nullable String voteFailure;
 
     HeldTransaction(
             HeldTransactions manager, BranchTransaction transaction, HeldConnection heldConnection, Duration timeLeft) {
@@ -145,7 +150,7 @@ final class HeldTransaction {
                 unlockConnection();
             }
         } catch (SQLException | RuntimeException e) {
-            abort("it could not be started: " + e.getMessage());
+            abort("it could not be started: " + FailureSummary.of(e));
             throw e;
         }
     }
@@ -250,7 +255,7 @@ final class HeldTransaction {
         try {
             savepoints.rollBackTo(savepoint);
         } catch (SQLException e) {
-            abort("work in it could not be undone: " + failure.orElse(e).getMessage());
+            abort("work in it could not be undone: " + FailureSummary.of(failure.orElse(e)));
             // After a conflict, MySQL has dropped all savepoints. Spring would report that instead of the conflict.
             if (failure.isEmpty()) {
                 throw e;
@@ -322,6 +327,29 @@ final class HeldTransaction {
         }
     }
 
+    /** Votes at a coordinator's request. The log is then the only place with the server's message. */
+    VoteOutcome voteOnRequest() {
+        VoteOutcome outcome = vote();
+        if (voteFailure != null && REFUSAL_LINES.tryAcquire()) {
+            LOG.info(
+                    "A branch refused its vote, transaction={}, branch={}, problem={}",
+                    key().transaction(),
+                    key().branch(),
+                    voteFailure);
+        }
+        return outcome;
+    }
+
+    /** Returns why the vote failed, with the server's message, which the vote itself lacks. */
+    Optional<String> voteFailure() {
+        return Optional.ofNullable(voteFailure);
+    }
+
+    private VoteOutcome refuse(String problem, @Nullable Exception failure) {
+        voteFailure = problem + SqlStates.describe(failure);
+        return VoteOutcome.refused(problem + FailureSummary.ofVote(failure));
+    }
+
     private VoteOutcome execute(VoteAction action) {
         if (action instanceof VoteAction.RollBack refusal) {
             heldConnection.rollBack();
@@ -336,11 +364,11 @@ final class HeldTransaction {
             }
             heldConnection.release();
             return result.vote() == Vote.REFUSED
-                    ? VoteOutcome.refused("it could not be prepared: " + SqlStates.describe(result.failure()))
+                    ? refuse("it could not be prepared: ", result.failure())
                     : withReceipts(result.vote());
         } catch (SQLException e) {
             heldConnection.rollBack();
-            return VoteOutcome.refused("its settings could not be restored: " + SqlStates.describe(e));
+            return refuse("its settings could not be restored: ", e);
         } finally {
             heldConnection.unlock();
         }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
@@ -252,7 +253,7 @@ public final class HeldTransactions implements AutoCloseable {
             applicationConnection.transferOwnership();
             held.begin(work);
         } catch (SQLException | RuntimeException e) {
-            held.abort("it could not be started: " + e.getMessage());
+            held.abort("it could not be started: " + FailureSummary.of(e));
             scope.branches().local().recordVote(work.id(), Vote.REFUSED);
             throw e;
         }
@@ -379,7 +380,7 @@ public final class HeldTransactions implements AutoCloseable {
         }
         Optional<HeldTransaction> held = find(key);
         return held.isPresent()
-                ? Optional.of(held.get().vote())
+                ? Optional.of(held.get().voteOnRequest())
                 : votes.get(key).map(CastVote::vote);
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
@@ -270,7 +271,7 @@ public final class HeldWork extends LocalBranch {
             super.beforeStatement(statement);
         } catch (SQLException | RuntimeException e) {
             held.unlockConnection();
-            held.abort("it could not be started: " + e.getMessage());
+            held.abort("it could not be started: " + FailureSummary.of(e));
             throw e;
         }
     }
@@ -332,6 +333,7 @@ public final class HeldWork extends LocalBranch {
             held.commitWork(this);
             return query;
         } catch (SQLException | RuntimeException e) {
+            scope().failures().record("a local commit failed: " + FailureSummary.ofVote(e));
             scope().branches()
                     .local()
                     .recordVote(

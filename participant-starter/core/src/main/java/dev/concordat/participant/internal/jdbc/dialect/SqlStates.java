@@ -27,9 +27,13 @@ public final class SqlStates {
 
     private SqlStates() {}
 
-    /** Describes why a branch could not vote or commit. A conflict with another transaction is marked as transient. */
+    /** Describes for an exception why a branch could not vote or commit. A conflict with another transaction is marked as transient. */
     public static String describe(@Nullable Throwable failure) {
-        return (SERIALIZATION_FAILURES.contains(of(failure)) ? AbortCause.SERIALIZATION_FAILURE : "") + failure;
+        return transienceMarker(failure) + failure;
+    }
+
+    static String transienceMarker(@Nullable Throwable failure) {
+        return SERIALIZATION_FAILURES.contains(of(failure)) ? AbortCause.SERIALIZATION_FAILURE : "";
     }
 
     /** Whether a failure comes from the server's present state, rather than from a rejection of the statement itself. */

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.transaction.branch;
 
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The reasons for which the starter aborts, which problems.md explains. A reason that another process reports stays a
@@ -39,6 +41,12 @@ public enum AbortCode {
     UNSEEN_WORK,
     VOTE_REFUSED,
     WRONG_CLUSTER;
+
+    static Optional<AbortCode> find(String wireName) {
+        return Stream.of(values())
+                .filter(code -> code.wireName().equals(wireName))
+                .findFirst();
+    }
 
     /** Returns the form that exceptions and headers have. */
     public String wireName() {

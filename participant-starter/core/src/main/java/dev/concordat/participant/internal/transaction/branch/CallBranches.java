@@ -143,10 +143,16 @@ public final class CallBranches {
      * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
     public void recordResponse(BranchId call, BranchesHeader header, Map<BranchId, Long> receipts) {
+        recordResponse(call, header, receipts, null);
+    }
+
+    /** Also takes the callee's {@linkplain AbortCause#sentence sentence} for a refusal in the header. */
+    public void recordResponse(
+            BranchId call, BranchesHeader header, Map<BranchId, Long> receipts, @Nullable String refusal) {
         synchronized (registry) {
             close(call, header);
             held.receipts().accept(header, receipts);
-            int writers = recordSuccess(header);
+            int writers = recordSuccess(header, refusal);
             workCount += writers;
             if (writers > 0) {
                 withWork.add(call);
@@ -187,6 +193,12 @@ public final class CallBranches {
 
     /** Records that a call ended without a usable response. */
     public void recordLost(BranchId call, @Nullable ParticipantName participant, String detail) {
+        recordLost(call, participant, detail, null);
+    }
+
+    /** Also takes the {@link AbortCause#summary}. */
+    public void recordLost(
+            BranchId call, @Nullable ParticipantName participant, String detail, @Nullable String summary) {
         synchronized (registry) {
             if (lifecycle.isSealed()) {
                 return;
@@ -194,7 +206,7 @@ public final class CallBranches {
             lifecycle.close(call, new Lost(participant, false));
             anyLost = true;
             if (!toleratesLostCalls) {
-                causes.add(AbortCode.LOST_CALL, detail);
+                causes.add(new AbortCause(AbortCode.LOST_CALL, detail, summary));
             }
         }
     }
@@ -216,7 +228,7 @@ public final class CallBranches {
      * Records that a call failed for the application after {@link #recordResponse}. It counts as lost, because the application
      * may or may not rely on its work. A commit that tolerates this leaves its branches out, which is impossible for held ones and saga steps.
      */
-    public void recordDiscarded(BranchesHeader header, String detail) {
+    public void recordDiscarded(BranchesHeader header, String detail, String summary) {
         synchronized (registry) {
             if (lifecycle.isSealed()) {
                 return;
@@ -232,7 +244,7 @@ public final class CallBranches {
             if (!toleratesLostCalls
                     || header.branches().stream()
                             .anyMatch(entry -> entry.vote() == null || StepIds.isStep(entry.branch()))) {
-                causes.add(AbortCode.LOST_CALL, detail);
+                causes.add(new AbortCause(AbortCode.LOST_CALL, detail, summary));
             }
         }
     }
@@ -247,7 +259,7 @@ public final class CallBranches {
     }
 
     /** Records the entries of a successful response, and returns how many of them did more than read. */
-    private int recordSuccess(BranchesHeader header) {
+    private int recordSuccess(BranchesHeader header, @Nullable String refusal) {
         int writers = 0;
         for (Entry entry : header.branches()) {
             if (entry.isLeftOut()) {
@@ -266,10 +278,11 @@ public final class CallBranches {
             }
             branches.put(entry.branch(), new Voted(entry.participant(), vote));
             if (vote == Vote.REFUSED) {
-                causes.add(
+                causes.add(new AbortCause(
                         AbortCode.VOTE_REFUSED,
                         "branch " + entry.branch() + " of " + entry.participant() + " refused"
-                                + (entry.cause() == null ? "" : ": " + entry.cause()));
+                                + (entry.cause() == null ? "" : ": " + entry.cause()),
+                        refusal == null ? entry.participant() + " refused to commit" : refusal));
             }
         }
         return writers;

@@ -68,11 +68,17 @@ final class RolledBackWork {
             if (state instanceof Open) {
                 causes.add(AbortCode.STILL_OPEN, "branch " + branch + " had not ended when the transaction did");
             } else if (state instanceof Missing missing) {
-                causes.add(missing.reason(), "branch " + branch + " of " + self + ": " + describe(missing));
+                causes.add(cause("branch " + branch + " of " + self, missing));
             }
         });
-        rolledBackWork.stream()
-                .map(Missing::rolledBack)
-                .forEach(missing -> causes.add(missing.reason(), self + ": " + describe(missing)));
+        rolledBackWork.stream().map(Missing::rolledBack).forEach(missing -> causes.add(cause(self.value(), missing)));
+    }
+
+    private AbortCause cause(String subject, Missing missing) {
+        String outcome = missing.reason() == AbortCode.ROLLED_BACK ? " was rolled back" : " could not be prepared";
+        return new AbortCause(
+                missing.reason(),
+                subject + ": " + describe(missing),
+                missing.work().describe() + outcome + ", and the code continued without its work");
     }
 }

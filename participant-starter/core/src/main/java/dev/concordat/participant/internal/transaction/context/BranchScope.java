@@ -42,6 +42,7 @@ public final class BranchScope {
     private final HeldEnlistments enlistments = new HeldEnlistments();
     private final LoadedEntities loadedEntities = new LoadedEntities();
     private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
+    private final FailureNotes failures = new FailureNotes();
     private final OpenTasks tasks;
     private final KnownHolders holders;
     private final MissedWork missedWork;
@@ -301,6 +302,10 @@ public final class BranchScope {
 
     public PendingCallbacks pendingCallbacks() {
         return pendingCallbacks;
+    }
+
+    public FailureNotes failures() {
+        return failures;
     }
 
     /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.TaskSites;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
 import dev.concordat.protocol.BranchId;
@@ -225,7 +226,8 @@ public final class CapturedContext {
                     .recordFailedTask(
                             callSite,
                             "its last call failed, and its executor does not show whether it caught the exception. If it"
-                                    + " did, wrap its code with GlobalTransactionContext.wrap(...) or wrapSupplier(...)");
+                                    + " did, wrap its code with GlobalTransactionContext.wrap(...) or wrapSupplier(...)",
+                            null);
         } else if (result.hasAbandonedWork(scope.branches())) {
             scope.missedWork().recordAbandonedTask(callSite);
         }
@@ -237,7 +239,8 @@ public final class CapturedContext {
             scope.missedWork()
                     .recordFailedTask(
                             callSite,
-                            failure + ". Catch the exception in the task if the transaction may commit without it");
+                            failure + ". Catch the exception in the task if the transaction may commit without it",
+                            summarize(failure));
         }
     }
 
@@ -270,11 +273,16 @@ public final class CapturedContext {
             return;
         }
         scope.branches()
-                .setRollbackOnly(
+                .setRollbackOnly(new AbortCause(
                         AbortCode.FAILED_WORK,
                         "a task on another thread failed, and no caller waits for its result: " + callSite + ": "
                                 + failure
-                                + ". Catch the exception in the task if the transaction may commit without it");
+                                + ". Catch the exception in the task if the transaction may commit without it",
+                        summarize(failure)));
+    }
+
+    private String summarize(Throwable failure) {
+        return scope.failures().describe("a task from " + callSite, failure);
     }
 
     boolean isRunningOn(Thread candidate) {

@@ -37,10 +37,15 @@ public final class MissedWork {
 
     /** Records that the starter has refused work of this thread, here or in a callee, and that a retry would not help. */
     public void recordRefusal(String message) {
+        recordRefusal(message, null);
+    }
+
+    /** Also takes the {@link AbortCause#summary}. */
+    public void recordRefusal(String message, @Nullable String summary) {
         refusal.compareAndSet(null, message);
         record(
                 rules.abortsOnRefusal(),
-                new AbortCause(AbortCode.BRANCH_REFUSED, message),
+                new AbortCause(AbortCode.BRANCH_REFUSED, message, summary),
                 SITES.find(),
                 "work was refused");
     }
@@ -57,9 +62,13 @@ public final class MissedWork {
         return Optional.ofNullable(refusal.get());
     }
 
-    void recordFailedTask(String site, String failure) {
+    void recordFailedTask(String site, String failure, @Nullable String summary) {
         String detail = "a task that had joined the transaction failed: " + site + ": " + failure;
-        record(rules.requiresTaskResults(), new AbortCause(AbortCode.FAILED_WORK, detail), site, "a task failed");
+        record(
+                rules.requiresTaskResults(),
+                new AbortCause(AbortCode.FAILED_WORK, detail, summary),
+                site,
+                "a task failed");
     }
 
     void recordAbandonedTask(String site) {

@@ -193,10 +193,7 @@ public final class ScopeCallbacks implements ScopeExtension {
                 work.run();
             } catch (RuntimeException | Error e) {
                 scope.branches()
-                        .setRollbackOnly(
-                                AbortCode.REQUESTED,
-                                "a BEFORE_COMMIT listener failed: "
-                                        + e.getClass().getName());
+                        .setRollbackOnly(AbortCode.REQUESTED, scope.failures().describe("a BEFORE_COMMIT listener", e));
                 throw e;
             }
         }

@@ -25,6 +25,10 @@ public final class ThreadBinding implements BranchScope.Binding {
     private final @Nullable ThreadOrigin previousOrigin;
     private final @Nullable CapturedContext task;
     private final boolean insideScope;
+
+    /** Null on a thread without any scope, whose logging context is left alone. */
+    private BranchScope.@Nullable Binding logContext;
+
     private boolean boundByLibrary;
 
     /** Whether the scope applies to this thread only, so that libraries do not propagate it. */
@@ -175,6 +179,7 @@ public final class ThreadBinding implements BranchScope.Binding {
 
     private ThreadBinding bind(@Nullable ThreadOrigin origin) {
         set(this, origin);
+        logContext = insideScope ? LogContext.bind(scope) : null;
         return this;
     }
 
@@ -204,6 +209,9 @@ public final class ThreadBinding implements BranchScope.Binding {
     @Override
     public void close() {
         set(previous, previousOrigin);
+        if (logContext != null) {
+            logContext.close();
+        }
         if (task != null) {
             task.end();
         }

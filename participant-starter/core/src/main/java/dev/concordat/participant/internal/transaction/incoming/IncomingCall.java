@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
@@ -55,6 +56,7 @@ public final class IncomingCall {
     private boolean contextPropagated;
     private @Nullable BranchesHeader computedHeader;
     private volatile CallDecision decision = CallDecision.KEPT;
+    private volatile @Nullable CalleeFailure failure;
 
     public IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported, boolean compactAccepted) {
         this.compactAccepted = compactAccepted;
@@ -78,7 +80,8 @@ public final class IncomingCall {
             fields.put(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
             scope.branches()
                     .ownBranch()
-                    .ifPresent(call -> fields.put(CallDecision.HEADER, decision.format(scope.transaction(), call)));
+                    .ifPresent(call -> fields.put(
+                            CallDecision.HEADER, decision.format(scope.transaction(), call) + failureParameters()));
         }
         scope.missedWork().firstRefusal().ifPresent(refusal -> fields.putAll(Problem.refusalHeader(refusal)));
         if (scope.rules().singleTransaction()) {
@@ -95,6 +98,21 @@ public final class IncomingCall {
             fields.put(UnverifiedRoute.HEADER, Integer.toString(status));
         }
         return fields;
+    }
+
+    private String failureParameters() {
+        CalleeFailure explained = failure;
+        return explained == null ? "" : explained.format();
+    }
+
+    /** A plain REST caller may be outside the system, so it gets a cause only if the call aborts its transaction. */
+    private CalleeFailure explainFailure() {
+        BranchRegistry registry = scope.branches();
+        Optional<String> cause = registry.globalAbortCause()
+                .or(registry::rollbackCause)
+                .map(abort -> scope.failures().explain(abort, null))
+                .or(() -> plainCaller ? Optional.empty() : scope.failures().last());
+        return new CalleeFailure(registry.participant().value(), cause.orElse(null));
     }
 
     /** Records that the response may lose its headers, so that its status must be replaced if it has {@link UnverifiedRoute#HEADER}. */
@@ -233,6 +251,9 @@ public final class IncomingCall {
             executions.refuseAfterWrite(scope);
         }
         registry.seal();
+        if (registry.rollbackCause().isPresent()) {
+            failure = explainFailure();
+        }
         scope.enlistments()
                 .endAll(
                         registry.rollbackCause().isPresent()
@@ -269,6 +290,8 @@ public final class IncomingCall {
 
     private BranchesHeader finishFailure() {
         BranchRegistry registry = scope.branches();
+        // Before sealing, which takes the rollback of the failed handler for a cause.
+        failure = explainFailure();
         registry.seal();
         boolean worked = registry.hasAttemptedOtherWork()
                 || !scope.enlistments().writableBranches().isEmpty()

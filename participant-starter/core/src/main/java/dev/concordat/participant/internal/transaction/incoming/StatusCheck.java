@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.context.UndoneCalls;
@@ -51,7 +52,7 @@ public final class StatusCheck implements ResponseGate {
         }
         return undoneCalls
                 .onSuccess(route)
-                .filter(cause -> ticket == null || !ticket.tryAbort(cause))
+                .filter(cause -> ticket == null || !ticket.tryAbort(new AbortCause(AbortCode.UNDONE_CALL, cause)))
                 .map(cause ->
                         new Problem(Problem.CONFLICT, AbortCode.UNDONE_CALL.wireName(), "The call is undone", cause));
     }

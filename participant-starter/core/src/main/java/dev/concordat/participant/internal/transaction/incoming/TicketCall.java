@@ -1,8 +1,12 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.internal.coordinator.client.TicketClient;
+import dev.concordat.participant.internal.support.LogRate;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.CallResult;
+import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
 import dev.concordat.participant.internal.transaction.branch.Holders;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
@@ -32,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class TicketCall implements ResponseGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(TicketCall.class);
+    private static final LogRate VETO_LINES =
+            new LogRate(count -> LOG.info("More calls aborted their transaction than were logged, leftOut={}", count));
     private static final int RADIX = 36;
 
     /** Six digits. A collision within one transaction aborts it, and longer ids would leave less room for nested calls. */
@@ -81,8 +87,10 @@ public final class TicketCall implements ResponseGate {
     }
 
     /** Aborts the transaction because of this uncounted call. Returns whether the coordinators have confirmed that it has ended. */
-    boolean tryAbort(String cause) {
-        CallReport veto = new CallReport(context.ticket(), call.value(), participant.value(), List.of(), "", cause);
+    boolean tryAbort(AbortCause cause) {
+        String sentence = "in " + participant + ", " + cause.sentence();
+        logVeto(cause.detail());
+        CallReport veto = new CallReport(context.ticket(), call.value(), participant.value(), List.of(), "", sentence);
         return Problem.relayed(client.report(context.transaction(), veto)).isPresent();
     }
 
@@ -105,13 +113,34 @@ public final class TicketCall implements ResponseGate {
                         participant.value(),
                         result.branches(),
                         ReceiptsHeader.format(result.receipts(), null),
-                        result.veto()));
+                        storedVeto(result, headers)));
         if (reply instanceof TicketClient.Reply.Counted) {
             return Optional.empty();
         }
         reportUncounted(headers);
         Problem problem = Problem.relayed(reply).orElseGet(() -> unconfirmed(reply));
         return status >= Problem.BAD_REQUEST ? Optional.empty() : Optional.of(problem);
+    }
+
+    /** The coordinators get the callee's sentence, and only the log gets its full cause, which may hold personal data. */
+    private @Nullable String storedVeto(CallResult result, Function<String, @Nullable String> headers) {
+        String veto = result.veto();
+        if (veto == null) {
+            return null;
+        }
+        logVeto(veto);
+        return CalleeFailure.parse(headers.apply(CallDecision.HEADER), call)
+                .flatMap(CalleeFailure::sentence)
+                .orElse(veto);
+    }
+
+    private void logVeto(String cause) {
+        if (VETO_LINES.tryAcquire()) {
+            LOG.info(
+                    "A call aborts the transaction of its REST caller, transaction={}, cause={}",
+                    context.transaction(),
+                    cause);
+        }
     }
 
     /** Lets the decision release the call's branches, which would otherwise keep their locks until they inquire. */

@@ -265,9 +265,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         } catch (Throwable thrown) {
             if (rules.aborts(scope, thrown)) {
                 scope.branches()
-                        .setRollbackOnly(
-                                AbortCode.REQUESTED,
-                                "joined work failed: " + thrown.getClass().getName());
+                        .setRollbackOnly(AbortCode.REQUESTED, scope.failures().describe("a joined method", thrown));
             }
             throw thrown;
         }

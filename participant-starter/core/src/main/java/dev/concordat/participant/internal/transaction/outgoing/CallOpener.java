@@ -91,6 +91,11 @@ public final class CallOpener {
 
     /** Like {@link #open(URI, String)}, for a scope that is not bound to the current thread. */
     public Optional<OutgoingCall> open(@Nullable BranchScope scope, URI address, @Nullable String existingHeader) {
+        return openCall(scope, null, address, existingHeader);
+    }
+
+    private Optional<OutgoingCall> openCall(
+            @Nullable BranchScope scope, @Nullable String method, URI address, @Nullable String existingHeader) {
         if (scope == null) {
             Optional<BranchScope> origin = ThreadBinding.strayThreadOrigin();
             if (origin.isPresent()) {
@@ -110,9 +115,9 @@ public final class CallOpener {
         if (scope.isReadOnly()) {
             scope.markRead();
         } else if (mode == HostRules.Mode.LISTED) {
-            return Optional.of(enlist(scope, address));
+            return Optional.of(enlist(scope, method, address));
         }
-        return withoutBranch(scope, callTarget, mode);
+        return withoutBranch(scope, method, callTarget, mode);
     }
 
     /** Like {@link #open(BranchScope, URI, String)}. Strict mode rejects a request that may write at an unlisted host. */
@@ -124,7 +129,7 @@ public final class CallOpener {
             return openContextlessRead(reading.get(), address);
         }
 
-        Optional<OutgoingCall> opened = open(scope, address, existingHeader);
+        Optional<OutgoingCall> opened = openCall(scope, method, address, existingHeader);
         if (scope != null && existingHeader != null && opened.isEmpty() && isOpen(scope, existingHeader)) {
             checkSharedBranch(scope, existingHeader, method, address, !SAFE_METHODS.contains(method));
         }
@@ -232,17 +237,18 @@ public final class CallOpener {
             // The transaction has ended in the meantime.
             return Optional.empty();
         }
-        return withoutBranch(origin, callTarget, mode);
+        return withoutBranch(origin, null, callTarget, mode);
     }
 
-    private Optional<OutgoingCall> withoutBranch(BranchScope scope, CallTarget callTarget, HostRules.Mode mode) {
+    private Optional<OutgoingCall> withoutBranch(
+            BranchScope scope, @Nullable String method, CallTarget callTarget, HostRules.Mode mode) {
         if (mode == HostRules.Mode.EXCLUDED) {
             return Optional.empty();
         }
         if (mode == HostRules.Mode.UNLISTED) {
             warnOnce(callTarget);
         }
-        return Optional.of(new ReadOnlyCall(scope, callTarget, mode == HostRules.Mode.LISTED));
+        return Optional.of(new ReadOnlyCall(scope, callTarget, mode == HostRules.Mode.LISTED, method));
     }
 
     /** Whether the address is in neither list. */
@@ -250,7 +256,7 @@ public final class CallOpener {
         return hosts.classify(CallTarget.of(address)) == HostRules.Mode.UNLISTED;
     }
 
-    private OutgoingCall enlist(BranchScope scope, URI address) {
+    private OutgoingCall enlist(BranchScope scope, @Nullable String method, URI address) {
         if (scope.timeLeft().isZero()) {
             throw new BranchRefusedException(
                     scope.transaction(), "it has timed out, so " + CallTarget.of(address) + " is not called");
@@ -271,7 +277,7 @@ public final class CallOpener {
         if (scope.rules().refusesStaleEntities()) {
             scope.loadedEntities().beforeCall(branch);
         }
-        return new EnlistedCall(this, scope, branch, address);
+        return new EnlistedCall(this, scope, branch, method, address);
     }
 
     /**

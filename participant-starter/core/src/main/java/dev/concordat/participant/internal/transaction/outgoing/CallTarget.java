@@ -18,6 +18,9 @@ public record CallTarget(String scheme, String host, int port, String path) {
     /** The scheme of Dubbo calls. A registry assigns their hosts, so they count as listed unless they are excluded. */
     public static final String DUBBO = "dubbo";
 
+    /** The scheme of gRPC calls. */
+    public static final String GRPC = "grpc";
+
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
     private static final Pattern AUTHORITY = Pattern.compile("(?:.*@)?(\\[[^\\]]*]|[^:]*)(?::(\\d{0,5}))?");
@@ -73,7 +76,12 @@ public record CallTarget(String scheme, String host, int port, String path) {
         if (port >= 0) {
             return port;
         }
-        return scheme.equals("https") || scheme.equals("grpc") ? HTTPS_PORT : HTTP_PORT;
+        return scheme.equals("https") || scheme.equals(GRPC) ? HTTPS_PORT : HTTP_PORT;
+    }
+
+    /** Returns the host with its port. */
+    public String authority() {
+        return host.isEmpty() ? "an unknown host" : host + (port < 0 ? "" : ":" + port);
     }
 
     /** Returns the URL without user information and query, which may hold secrets. */
@@ -81,6 +89,6 @@ public record CallTarget(String scheme, String host, int port, String path) {
     public String toString() {
         return host.isEmpty()
                 ? "a URL without a recognizable host (path '" + path + "')"
-                : scheme + "://" + host + (port < 0 ? "" : ":" + port) + path;
+                : scheme + "://" + authority() + path;
     }
 }

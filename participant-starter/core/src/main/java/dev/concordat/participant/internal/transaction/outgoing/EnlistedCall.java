@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
+import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -13,12 +14,14 @@ import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,9 @@ public final class EnlistedCall implements OutgoingCall {
     private final BranchScope scope;
     private final BranchId branch;
     private final URI address;
+    private final Request request;
+    private volatile @Nullable CalleeFailure calleeFailure;
+    private volatile @Nullable String errorName;
 
     /** The method of the request, if the calling thread waits for it. */
     private volatile @Nullable String blockingMethod;
@@ -49,7 +55,11 @@ public final class EnlistedCall implements OutgoingCall {
     /** The branch list of a successful response that has work. */
     private @Nullable BranchesHeader work;
 
-    EnlistedCall(CallOpener calls, BranchScope scope, BranchId branch, URI address) {
+    /** Equal for a call and its retry. */
+    private record Request(@Nullable String method, URI address) {}
+
+    EnlistedCall(CallOpener calls, BranchScope scope, BranchId branch, @Nullable String method, URI address) {
+        this.request = new Request(method, address);
         this.calls = calls;
         this.scope = scope;
         this.branch = branch;
@@ -115,7 +125,9 @@ public final class EnlistedCall implements OutgoingCall {
                 && !isPresent(headers.apply(CallParameters.RULES_HEADER))) {
             calls.warnOfOlderCallee(CallTarget.of(address));
         }
-        if (CallDecision.parse(join(headers.apply(CallDecision.HEADER)), branch).orElse(null) == CallDecision.UNDONE) {
+        String decision = join(headers.apply(CallDecision.HEADER));
+        calleeFailure = CalleeFailure.parse(decision, branch).orElse(null);
+        if (CallDecision.parse(decision, branch).orElse(null) == CallDecision.UNDONE) {
             markUndone();
         }
         if (status < FIRST_ERROR) {
@@ -126,9 +138,46 @@ public final class EnlistedCall implements OutgoingCall {
         List<String> refusals = headers.apply(CallParameters.REFUSAL_HEADER);
         if (refusals != null && !refusals.isEmpty()) {
             scope.missedWork()
-                    .recordRefusal(callee() + " refused: "
-                            + AbortHeader.parse(refusals.get(0)).cause());
+                    .recordRefusal(
+                            callee() + " refused: "
+                                    + AbortHeader.parse(refusals.get(0)).cause(),
+                            describe(status));
         }
+    }
+
+    @Override
+    public void nameError(String name) {
+        errorName = name;
+    }
+
+    @Override
+    public void noteStatus(int status) {
+        if (status < FIRST_ERROR && !undone) {
+            scope.failures().onSuccess(request);
+        } else {
+            scope.failures().record(describe(status), request);
+        }
+    }
+
+    private String describe(int status) {
+        String error = Objects.requireNonNullElse(errorName, "status " + status);
+        return describe((status < FIRST_ERROR ? "failed but returned " : "failed with ") + error)
+                + calleeSentence().map(cause -> " (" + cause + ")").orElse("");
+    }
+
+    /** Without a name in the response, the address is included, because several services may share that of a gateway. */
+    private String describe(String outcome) {
+        CallTarget target = CallTarget.of(address);
+        CalleeFailure failure = calleeFailure;
+        ParticipantName earlier = calls.participantAt(address);
+        String service = failure != null
+                ? failure.participant()
+                : (earlier == null ? "" : earlier + " at ") + target.authority();
+        return CallDescription.of(target, request.method(), service) + " " + outcome;
+    }
+
+    private Optional<String> calleeSentence() {
+        return Optional.ofNullable(calleeFailure).flatMap(CalleeFailure::sentence);
     }
 
     private void markUndone() {
@@ -158,7 +207,13 @@ public final class EnlistedCall implements OutgoingCall {
             succeeded = status < FIRST_ERROR
                     && (!undone || verified.branches().stream().anyMatch(entry -> entry.vote() == Vote.REFUSED));
             if (succeeded) {
-                scope.branches().calls().recordResponse(branch, verified, ReceiptsHeader.parse(join(receipts), branch));
+                scope.branches()
+                        .calls()
+                        .recordResponse(
+                                branch,
+                                verified,
+                                ReceiptsHeader.parse(join(receipts), branch),
+                                calleeSentence().orElse(null));
                 work = listsWork ? verified : null;
             } else {
                 scope.branches().calls().recordErrorResponse(branch, verified);
@@ -184,7 +239,7 @@ public final class EnlistedCall implements OutgoingCall {
                             AbortCode.MALFORMED_ANSWER,
                             CallTarget.of(address) + " responded with a " + BranchesHeader.NAME + " or "
                                     + ReceiptsHeader.NAME + " header that is not usable: " + e.getMessage());
-            markLost(String.valueOf(e.getMessage()));
+            markLost(String.valueOf(e.getMessage()), describe("got a malformed response"));
         }
     }
 
@@ -213,8 +268,11 @@ public final class EnlistedCall implements OutgoingCall {
      */
     private void onMissingHeader(int status) {
         String detail = CallTarget.of(address) + " returned " + status + " without the header " + BranchesHeader.NAME;
+        String summary =
+                (status < FIRST_ERROR ? describe("returned") : describe(status)) + " without the Concordat headers";
         if (status >= FIRST_SUCCESS && status < FIRST_REDIRECT) {
-            scope.branches().setRollbackOnly(AbortCode.NO_PARTICIPANT, explainNoParticipant(detail));
+            scope.branches()
+                    .setRollbackOnly(new AbortCause(AbortCode.NO_PARTICIPANT, explainNoParticipant(detail), summary));
         } else if (status == BAD_GATEWAY) {
             detail +=
                     ". If the proxy logs 'upstream sent too big header', the branch list exceeded its limit on the size"
@@ -226,11 +284,11 @@ public final class EnlistedCall implements OutgoingCall {
             Optional<BranchRefusedException> rejected =
                     extension.afterCallWithoutBranches(this::callee, status).map(this::onAbort);
             if (rejected.isPresent()) {
-                markLost(detail);
+                markLost(detail, summary);
                 throw rejected.get();
             }
         }
-        markLost(detail);
+        markLost(detail, summary);
     }
 
     /** A Dubbo call has no status, header or proxy, and its host may change with each deployment. */
@@ -251,7 +309,11 @@ public final class EnlistedCall implements OutgoingCall {
     public BranchRefusedException onAbort(AbortHeader abort) {
         // A refusal does not name its service, because any client can receive it.
         String where = abort.reason().equals(Signatures.REFUSAL) ? "at " + callee() + ", " : "";
-        scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), where + abort.cause()));
+        // The coordinator stores a deadlock's cycle, which is the cause.
+        String summary = abort.reason().equals(AbortCode.DEADLOCK.wireName())
+                ? null
+                : calleeSentence().orElse(null);
+        scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), where + abort.cause(), summary));
         return new BranchRefusedException(
                 scope.transaction(), "the call to " + CallTarget.of(address) + " failed: " + abort.cause());
     }
@@ -259,7 +321,9 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public void onNoResponse(String problem) {
         if (end()) {
-            markLost("no response from " + CallTarget.of(address) + ": " + problem);
+            String summary = describe("got no response (" + problem + ")");
+            scope.failures().record(summary, request);
+            markLost("no response from " + knownCallee() + ": " + problem, summary);
         }
     }
 
@@ -293,7 +357,8 @@ public final class EnlistedCall implements OutgoingCall {
                     .calls()
                     .recordDiscarded(
                             work,
-                            "the call to " + CallTarget.of(address) + " failed after its work was done: " + problem);
+                            "the call to " + CallTarget.of(address) + " failed after its work was done: " + problem,
+                            describe("failed after its work was done (" + problem + ")"));
             work = null;
         }
     }
@@ -311,8 +376,14 @@ public final class EnlistedCall implements OutgoingCall {
         }
     }
 
-    private void markLost(String detail) {
-        scope.branches().calls().recordLost(branch, calls.participantAt(address), detail);
+    private void markLost(String detail, String summary) {
+        scope.branches().calls().recordLost(branch, calls.participantAt(address), detail, summary);
+    }
+
+    /** Adds the participant that has responded at this address before. */
+    private String knownCallee() {
+        ParticipantName earlier = calls.participantAt(address);
+        return earlier == null ? callee() : callee() + " (" + earlier + ")";
     }
 
     private String callee() {

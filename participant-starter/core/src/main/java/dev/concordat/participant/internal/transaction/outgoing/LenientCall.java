@@ -101,6 +101,7 @@ public record LenientCall(
     }
 
     private void onMissingBranchList(int status) {
+        call.noteStatus(status);
         Kind kind = calls.servers().kindOf(address);
         // A conversation cannot leave out what a participant behind a proxy may have written.
         boolean mayBeHeld = scope().prepareMode() == PrepareMode.ON_REQUEST;

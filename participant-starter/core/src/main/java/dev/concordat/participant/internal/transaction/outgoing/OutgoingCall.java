@@ -73,6 +73,7 @@ public sealed interface OutgoingCall extends CallAttempt
      * @throws BranchRefusedException if the transaction has ended or the callee aborts it; close the response then
      */
     default void onResponse(int status, Function<String, @Nullable List<String>> headers) {
+        noteStatus(status);
         List<String> values = headers.apply(AbortHeader.NAME);
         // First, so that this cause is reported rather than a refused vote that results from it.
         AbortHeader abort = values == null || values.isEmpty() ? null : AbortHeader.parse(values.get(0));
@@ -83,6 +84,12 @@ public sealed interface OutgoingCall extends CallAttempt
             throw aborted;
         }
     }
+
+    /** Sets the protocol's own description of the next error, such as a gRPC status, for the record of an abort. */
+    default void nameError(String name) {}
+
+    /** Notes a response's status for the record of an abort. {@link #onResponse} includes this. */
+    default void noteStatus(int status) {}
 
     /** Records the votes of a response without receipts. */
     default void recordVotes(int status, @Nullable List<String> values) {

@@ -7,14 +7,26 @@ import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call that carries the read-only marker. It has no branch, so it affects the transaction only if the callee reports
  * that it rejected a write.
  *
  * @param listed whether the host is listed. Only then is the marker signed
+ * @param method the HTTP method, if known
  */
-public record ReadOnlyCall(BranchScope scope, CallTarget target, boolean listed) implements OutgoingCall {
+public record ReadOnlyCall(
+        BranchScope scope,
+        CallTarget target,
+        boolean listed,
+        @Nullable String method) implements OutgoingCall {
+
+    private static final int FIRST_ERROR = 400;
+
+    ReadOnlyCall(BranchScope scope, CallTarget target, boolean listed) {
+        this(scope, target, listed, null);
+    }
 
     @Override
     public String header() {
@@ -39,7 +51,22 @@ public record ReadOnlyCall(BranchScope scope, CallTarget target, boolean listed)
     }
 
     @Override
+    public void noteStatus(int status) {
+        if (status < FIRST_ERROR) {
+            scope.failures().onSuccess(this);
+        } else {
+            // The status of a gRPC or Dubbo call is only an equivalent.
+            note(target.scheme().startsWith("http") ? " failed with status " + status : " failed");
+        }
+    }
+
+    private void note(String outcome) {
+        scope.failures().record(CallDescription.of(target, method, target.authority()) + outcome, this);
+    }
+
+    @Override
     public void onNoResponse(String problem) {
         // A participant has written nothing, and a third party is outside the transaction.
+        note(" got no response (" + problem + ")");
     }
 }

@@ -165,7 +165,7 @@ class CoordinatedTransactionTemplateTest {
                                 throw new IllegalStateException("failed");
                             }))
                             .hasMessage("failed");
-                    return assertThat(abortCause()).contains("joined work failed: java.lang.IllegalStateException");
+                    return assertThat(abortCause()).contains("a joined method threw java.lang.IllegalStateException");
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
 
