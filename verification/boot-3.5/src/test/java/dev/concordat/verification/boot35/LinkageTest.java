@@ -25,40 +25,7 @@ class LinkageTest {
     @Test
     void everyClassLinks() throws IOException {
         assertThat(SpringBootVersion.getVersion()).startsWith("3.5.");
-        // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
-        // Nor are the pools other than HikariCP, whose versions the application chooses.
-        assertThat(Linkage.problems(
-                        "Jackson3Inspector",
-                        "Jackson3Inspector$NoAnyGetters",
-                        "Jackson3Inspector$Traced",
-                        "Jackson3Inspector$Tracing",
-                        "Jackson3Json",
-                        "Jackson3Json$IncludeAll",
-                        "Jackson3Json$TimestampReader",
-                        "Jackson3Json$TimestampWriter",
-                        "HikariPool$Hikari7",
-                        "AgroalPool",
-                        "C3p0Pool",
-                        "DbcpPool",
-                        "DruidPool",
-                        "TomcatPool",
-                        "FilterBypass$Druid",
-                        "CheckedCompletion",
-                        "DsTx*",
-                        "DynamicDataSourcePostProcessor",
-                        "InitScriptInterceptor",
-                        "RouterInterceptor",
-                        "RouterSources",
-                        "RouterSources$Slot",
-                        "MyBatisCacheBypass",
-                        "MyBatisCacheBypass$Installer",
-                        "MyBatisCacheBypass$SessionCache",
-                        "MyBatisCacheBypass$SharedCaches",
-                        "RocketMq*",
-                        "StreamCapture",
-                        "StreamBinder",
-                        "OutboxAutoConfiguration$StreamConfiguration"))
-                .isSubsetOf(GUARDED);
+        assertThat(Linkage.problems("Jackson3*", "HikariPool$Hikari7")).isSubsetOf(GUARDED);
     }
 
     @Test

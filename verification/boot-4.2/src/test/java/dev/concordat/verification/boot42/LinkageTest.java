@@ -16,40 +16,7 @@ class LinkageTest {
     @Test
     void everyClassLinks() throws IOException {
         assertThat(SpringBootVersion.getVersion()).startsWith("4.2.");
-        // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
-        // Nor are the pools other than HikariCP, whose versions the application chooses.
-        assertThat(Linkage.problems(
-                        "Jackson2Inspector",
-                        "Jackson2Inspector$NoAnyGetters",
-                        "Jackson2Inspector$Traced",
-                        "Jackson2Inspector$Tracing",
-                        "Jackson2Json",
-                        "Jackson2Json$IncludeAll",
-                        "Jackson2Json$TimestampReader",
-                        "Jackson2Json$TimestampWriter",
-                        "Dubbo*",
-                        "AgroalPool",
-                        "C3p0Pool",
-                        "DbcpPool",
-                        "DruidPool",
-                        "TomcatPool",
-                        "FilterBypass$Druid",
-                        "CheckedCompletion",
-                        "DsTx*",
-                        "DynamicDataSourcePostProcessor",
-                        "InitScriptInterceptor",
-                        "RouterInterceptor",
-                        "RouterSources",
-                        "RouterSources$Slot",
-                        "MyBatisCacheBypass",
-                        "MyBatisCacheBypass$Installer",
-                        "MyBatisCacheBypass$SessionCache",
-                        "MyBatisCacheBypass$SharedCaches",
-                        "RocketMq*",
-                        "StreamCapture",
-                        "StreamBinder",
-                        "OutboxAutoConfiguration$StreamConfiguration"))
-                .isEmpty();
+        assertThat(Linkage.problems("Jackson2*", "Dubbo*")).isEmpty();
     }
 
     @Test

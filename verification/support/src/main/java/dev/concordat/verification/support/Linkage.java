@@ -30,6 +30,33 @@ public final class Linkage {
 
     private static final Pattern DESCRIPTOR = Pattern.compile("L(\\w+(?:/[\\w$]+)+)[;<]");
 
+    /**
+     * The classes for libraries that no module {@code boot-*} has. Spring Cloud Stream would configure itself in every test, and
+     * the application chooses the versions of the pools other than HikariCP.
+     */
+    private static final List<String> ALWAYS_UNUSED = List.of(
+            "AgroalPool",
+            "C3p0Pool",
+            "DbcpPool",
+            "DruidPool",
+            "TomcatPool",
+            "FilterBypass$Druid",
+            "CheckedCompletion",
+            "DsTx*",
+            "DynamicDataSourcePostProcessor",
+            "InitScriptInterceptor",
+            "RouterInterceptor",
+            "RouterSources",
+            "RouterSources$Slot",
+            "MyBatisCacheBypass",
+            "MyBatisCacheBypass$Installer",
+            "MyBatisCacheBypass$SessionCache",
+            "MyBatisCacheBypass$SharedCaches",
+            "RocketMq*",
+            "StreamCapture",
+            "StreamBinder",
+            "OutboxAutoConfiguration$StreamConfiguration");
+
     // Tags of the constant pool (JVM specification, section 4.4).
     private static final int UTF8 = 1;
     private static final int CLASS = 7;
@@ -40,20 +67,21 @@ public final class Linkage {
     private final Map<Class<?>, Set<String>> members = new HashMap<>();
     private final Set<String> problems = new TreeSet<>();
 
-    private final Set<String> unused;
+    private final List<String> unused;
 
-    private Linkage(Set<String> unused) {
+    private Linkage(List<String> unused) {
         this.unused = unused;
     }
 
     /**
      * Returns one line per problem, which starts with the name of the class that has it.
      *
-     * @param unused the names, without package, of classes that are never loaded with these libraries; a final
+     * @param unused the names, without package, of further classes that are never loaded with these libraries; a final
      *     {@code *} matches any ending
      */
     public static List<String> problems(String... unused) throws IOException {
-        Linkage linkage = new Linkage(Set.of(unused));
+        Linkage linkage = new Linkage(
+                Stream.concat(ALWAYS_UNUSED.stream(), Stream.of(unused)).toList());
         for (Resource file :
                 new PathMatchingResourcePatternResolver().getResources("classpath*:dev/concordat/**/*.class")) {
             byte[] bytes = file.getContentAsByteArray();
