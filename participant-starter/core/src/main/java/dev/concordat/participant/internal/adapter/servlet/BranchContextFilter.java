@@ -97,6 +97,10 @@ public final class BranchContextFilter implements Filter {
         boolean errorPage = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI) != null;
         boolean forward = request.getDispatcherType() == DispatcherType.FORWARD;
         if (wrapped != null && request.getAttribute(RUNNING) != null) {
+            if (forward) {
+                // Jetty resets only its own buffer before a forward.
+                wrapped.resetBuffer();
+            }
             chain.doFilter(request, response);
             if (forward && !request.isAsyncStarted()) {
                 wrapped.markForwardEnded();

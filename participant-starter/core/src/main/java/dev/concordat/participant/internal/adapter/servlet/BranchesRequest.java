@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.servlet;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
@@ -20,6 +21,7 @@ final class BranchesRequest extends HttpServletRequestWrapper {
     BranchesRequest(HttpServletRequest request, BranchesResponse response) {
         super(request);
         this.response = response;
+        response.watchIncludes(() -> getDispatcherType() == DispatcherType.INCLUDE);
     }
 
     BranchesResponse response() {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.http.HttpHeaders;
@@ -27,6 +28,10 @@ import org.springframework.web.util.WebUtils;
 final class BranchesResponse extends HttpServletResponseWrapper {
 
     private final BufferedResponse buffer;
+
+    /** The application's changes pass through this. Those of the starter go to {@link #buffer} directly. */
+    private final GuardedResponse guard;
+
     private final IncomingCall call;
     private final ResponseGate gate;
     private volatile @Nullable DeferredSend deferred;
@@ -50,17 +55,32 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     private BranchesResponse(BufferedResponse buffer, IncomingCall call, ResponseGate gate) {
         super(buffer);
         this.buffer = buffer;
+        this.guard = new GuardedResponse(buffer);
         this.call = call;
         this.gate = gate;
+        super.setResponse(guard);
     }
 
-    /** Cancels a redirect or a success that has not left yet, so that an error can replace it. */
+    /** Cancels a response that has not left yet, so that an error can replace it. */
     static void reopen(HttpServletResponse response) {
         BranchesResponse own = WebUtils.getNativeResponse(response, BranchesResponse.class);
-        if (own != null && own.deferred != null) {
+        if (own != null && !own.buffer.isCommitted()) {
             own.deferred = null;
+            own.guard.cancelEnd();
             own.buffer.discard();
         }
+    }
+
+    /** Restores a response that a container would have sent before Spring MVC reset it, and makes it final. */
+    static void restoreFlushed(HttpServletResponse response) {
+        BranchesResponse own = WebUtils.getNativeResponse(response, BranchesResponse.class);
+        if (own != null && own.buffer.tryRestoreFlushed()) {
+            own.guard.end();
+        }
+    }
+
+    void watchIncludes(BooleanSupplier including) {
+        guard.watchIncludes(including);
     }
 
     void markForwardEnded() {
@@ -106,6 +126,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         String location = getHeader(HttpHeaders.LOCATION);
         DeferredSend pending = deferred;
         deferred = null;
+        guard.cancelEnd();
         try {
             if (failed) {
                 // Sending a partial body would commit a success status. The container must set the error status.
@@ -125,12 +146,13 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     private void complete(@Nullable DeferredSend pending) throws IOException {
         boolean replaced = getStatus() == UnverifiedRoute.STATUS;
         if (pending != null || (replaced && buffer.isEmpty())) {
+            buffer.declareCharset();
             buffer.discard();
         }
         if (pending != null && !replaced) {
             pending.send().run();
         } else if (pending != null && pending.location() != null) {
-            setHeader(HttpHeaders.LOCATION, pending.location());
+            buffer.setHeader(HttpHeaders.LOCATION, pending.location());
         }
     }
 
@@ -143,8 +165,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         Map<String, String> fields = call.finishWithHeaders(failed, status, problem);
         Optional<Problem> replacement = gate.beforeSend(failed ? SC_INTERNAL_SERVER_ERROR : status, fields::get);
         if (replacement.isPresent()) {
-            reset();
-            Problems.send(this, replacement.get());
+            buffer.reset();
+            Problems.send(buffer, replacement.get());
         } else {
             setHeaders(fields);
         }
@@ -155,21 +177,21 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         if (fields.isEmpty()) {
             return;
         }
-        fields.forEach(this::setHeader);
+        fields.forEach(buffer::setHeader);
         if (fields.containsKey(UnverifiedRoute.HEADER)) {
-            setStatus(UnverifiedRoute.STATUS);
+            buffer.setStatus(UnverifiedRoute.STATUS);
         }
         if (!ParticipantMarker.isIn(getHeaders(ParticipantMarker.NAME))) {
-            addHeader(ParticipantMarker.NAME, ParticipantMarker.VALUE);
+            buffer.addHeader(ParticipantMarker.NAME, ParticipantMarker.VALUE);
         }
         // Votes apply to one transaction only: a cached response would report branches that were never prepared.
-        setHeader("Cache-Control", "no-store");
+        buffer.setHeader("Cache-Control", "no-store");
     }
 
     /** Asynchronous work failed or timed out, so the container may send an error that does not pass the filter. */
     void beforeContainerError() {
         if (!scope().branches().isSealed()) {
-            call.abortHeader().ifPresent(value -> setHeader(AbortHeader.NAME, value));
+            call.abortHeader().ifPresent(value -> buffer.setHeader(AbortHeader.NAME, value));
         }
     }
 
@@ -178,9 +200,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         Optional<Problem> refusal =
                 scope().isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status, location);
         if (refusal.isPresent()) {
-            reset();
+            buffer.reset();
             writeHeader(true, Problem.CONFLICT, null);
-            Problems.send(this, refusal.get());
+            Problems.send(buffer, refusal.get());
         }
         return refusal.isPresent();
     }
@@ -188,7 +210,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
     private Optional<Problem> refuseSuccessAfterRejectedWrite(int status) throws IOException {
         writeHeader(false, status, null);
-        return call.rejectedWrite().filter(problem -> status < SC_BAD_REQUEST && !isCommitted());
+        return call.rejectedWrite().filter(problem -> status < SC_BAD_REQUEST && !buffer.isCommitted());
     }
 
     private Optional<Problem> refuseRedirect(int status, @Nullable String location) {
@@ -219,7 +241,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     /** Spring uses {@code sendError} for every status that has a reason, such as 201. */
     private void sendStatus(int status, Send send) throws IOException {
-        if (isCommitted()) {
+        if (isFinal() || guard.isIncluding()) {
             return;
         }
         if (status < SC_BAD_REQUEST) {
@@ -228,6 +250,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             writeHeader(true, status, null);
             buffer.discard();
             send.run();
+            guard.end();
+            buffer.release();
         }
     }
 
@@ -253,15 +277,19 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private void defer(int status, @Nullable String location, Send send) {
-        if (isCommitted()) {
+        if (guard.isIncluding()) {
+            return;
+        }
+        if (isFinal()) {
             throw new IllegalStateException("Cannot redirect, because the response is already committed");
         }
         deferred = new DeferredSend(status, location, send);
+        guard.end();
     }
 
-    @Override
-    public boolean isCommitted() {
-        return deferred != null || super.isCommitted();
+    /** A closed body is not final: an error or a redirect can still replace it. */
+    private boolean isFinal() {
+        return guard.isEnded() || buffer.isCommitted();
     }
 
     @Override

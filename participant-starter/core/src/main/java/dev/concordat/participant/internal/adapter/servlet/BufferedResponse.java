@@ -1,29 +1,36 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
 import jakarta.servlet.ServletOutputStream;
-import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
 import org.springframework.web.util.WebUtils;
 
 /** Withholds the body and its length until {@link #send}, so that nothing that the application writes commits the response. */
 final class BufferedResponse extends HttpServletResponseWrapper {
 
     private final ResponseBody body;
-    private final ServletOutputStream stream = new BodyStream();
-    private volatile @Nullable PrintWriter writer;
+    private final BodyStream stream = new BodyStream(this);
+    private volatile @Nullable BodyWriter writer;
     private volatile long declaredLength = -1;
+    private volatile boolean released;
+
+    /** Set from the moment at which a container would have committed the response. */
+    private volatile @Nullable ContentHeaders flushed;
+
+    private volatile @Nullable ContentHeaders flushedBeforeReset;
+
+    /** The headers that Spring MVC removes before it handles an exception. */
+    private record ContentHeaders(
+            @Nullable String type, @Nullable String disposition, long length) {}
 
     BufferedResponse(HttpServletResponse response, ResponseBody body) {
         super(response);
@@ -32,6 +39,11 @@ final class BufferedResponse extends HttpServletResponseWrapper {
 
     /** Sends the body with its real length. Without a body, as for HEAD or a 304, the declared length applies. */
     void send() throws IOException {
+        declareCharset();
+        if (getStatus() == SC_NO_CONTENT && !isEmpty()) {
+            // Jetty fails if this status has a length.
+            return;
+        }
         if (isEmpty()) {
             if (declaredLength >= 0) {
                 super.setContentLengthLong(declaredLength);
@@ -45,47 +57,124 @@ final class BufferedResponse extends HttpServletResponseWrapper {
         super.flushBuffer();
     }
 
+    /**
+     * Names the writer's charset in the content type, as a container does. This waits until the response is sent, because an error
+     * with another charset may still replace the text.
+     */
+    void declareCharset() {
+        BodyWriter current = writer;
+        if (current != null && !isCharsetImplied(current.charset())) {
+            super.setCharacterEncoding(current.charset());
+        }
+    }
+
+    /** Jetty knows that JSON is UTF-8, and then sends no parameter. */
+    private boolean isCharsetImplied(String charset) {
+        return MediaType.APPLICATION_JSON_VALUE.equals(getContentType()) && charset.equalsIgnoreCase("UTF-8");
+    }
+
     boolean isEmpty() {
-        flushBuffer();
         return body.size() == 0;
+    }
+
+    /** Whether the body is closed or has its declared length, so that a container would have sent the whole response. */
+    boolean isComplete() {
+        return body.isClosed();
+    }
+
+    /** Ignores further writes. */
+    void closeBody() {
+        markFlushed();
+        body.close();
+    }
+
+    /** Leaves further writes to the container, which ignores or rejects them once it sends an error page. */
+    void release() {
+        released = true;
     }
 
     /** Discards the body and its declared length. */
     void discard() {
-        resetBuffer();
+        body.clear();
         declaredLength = -1;
+        flushed = null;
+        flushedBeforeReset = null;
     }
 
+    /** Undoes the last {@link #resetBuffer} if a container would have rejected it as too late. Returns whether it did. */
+    boolean tryRestoreFlushed() {
+        ContentHeaders headers = flushedBeforeReset;
+        if (headers == null || !body.undoReset()) {
+            return false;
+        }
+        if (headers.type() != null) {
+            setContentType(headers.type());
+        }
+        if (headers.disposition() != null) {
+            setHeader(HttpHeaders.CONTENT_DISPOSITION, headers.disposition());
+        }
+        declaredLength = headers.length();
+        return true;
+    }
+
+    private void markFlushed() {
+        if (flushed == null) {
+            flushed = new ContentHeaders(getContentType(), getHeader(HttpHeaders.CONTENT_DISPOSITION), declaredLength);
+        }
+    }
+
+    void append(byte[] bytes, int offset, int length) throws IOException {
+        if (released) {
+            super.getOutputStream().write(bytes, offset, length);
+            return;
+        }
+        body.write(bytes, offset, length);
+        if (flushed == null && body.size() > getBufferSize()) {
+            markFlushed();
+        }
+        closeAtDeclaredLength();
+    }
+
+    private void closeAtDeclaredLength() {
+        if (declaredLength > 0 && body.size() == declaredLength) {
+            closeBody();
+        }
+    }
+
+    /** Unlike a container, allows both the stream and the writer, so that an error can replace the text of a failed handler. */
     @Override
     public ServletOutputStream getOutputStream() {
-        flushBuffer();
+        if (isUnused()) {
+            writer = null;
+        }
         return stream;
     }
 
+    /** The writer fixes the charset only if it begins the body. After a forward, containers get one merely to close it. */
     @Override
-    public PrintWriter getWriter() {
-        PrintWriter current = writer;
+    public PrintWriter getWriter() throws IOException {
+        BodyWriter current = writer;
         if (current == null) {
-            String charset = Objects.requireNonNullElse(getCharacterEncoding(), WebUtils.DEFAULT_CHARACTER_ENCODING);
-            current = new PrintWriter(new OutputStreamWriter(body, Charset.forName(charset))) {
-                // Stays usable for an error that replaces the body.
-                @Override
-                public void close() {
-                    flush();
-                    body.close();
-                }
-            };
-            writer = current;
+            current = new BodyWriter(
+                    stream, Objects.requireNonNullElse(getCharacterEncoding(), WebUtils.DEFAULT_CHARACTER_ENCODING));
+            writer = isUnused() ? current : null;
         }
         return current;
     }
 
+    private boolean isUnused() {
+        return isEmpty() && !isComplete();
+    }
+
+    @Override
+    public @Nullable String getCharacterEncoding() {
+        BodyWriter current = writer;
+        return current == null ? super.getCharacterEncoding() : current.charset();
+    }
+
     @Override
     public void flushBuffer() {
-        PrintWriter current = writer;
-        if (current != null) {
-            current.flush();
-        }
+        markFlushed();
     }
 
     @Override
@@ -93,8 +182,12 @@ final class BufferedResponse extends HttpServletResponseWrapper {
 
     @Override
     public void resetBuffer() {
-        flushBuffer();
-        body.clear();
+        body.reset();
+        if (flushed != null) {
+            declaredLength = -1;
+        }
+        flushedBeforeReset = flushed;
+        flushed = null;
     }
 
     @Override
@@ -106,12 +199,15 @@ final class BufferedResponse extends HttpServletResponseWrapper {
 
     @Override
     public void setContentLength(int length) {
-        declaredLength = length;
+        setContentLengthLong(length);
     }
 
     @Override
     public void setContentLengthLong(long length) {
-        declaredLength = length;
+        if (flushed == null) {
+            declaredLength = length;
+            closeAtDeclaredLength();
+        }
     }
 
     @Override
@@ -141,7 +237,7 @@ final class BufferedResponse extends HttpServletResponseWrapper {
     private boolean tryDeclareLength(String name, @Nullable String value) {
         boolean isLength = HttpHeaders.CONTENT_LENGTH.equalsIgnoreCase(name);
         if (isLength) {
-            declaredLength = value == null ? -1 : Long.parseLong(value);
+            setContentLengthLong(value == null ? -1 : Long.parseLong(value));
         }
         return isLength;
     }
@@ -172,42 +268,5 @@ final class BufferedResponse extends HttpServletResponseWrapper {
                 : Stream.concat(super.getHeaderNames().stream(), Stream.of(HttpHeaders.CONTENT_LENGTH))
                         .distinct()
                         .toList();
-    }
-
-    private final class BodyStream extends ServletOutputStream {
-
-        @Override
-        public void write(int value) throws IOException {
-            body.write(value);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            body.write(bytes, offset, length);
-        }
-
-        @Override
-        public void close() {
-            flushBuffer();
-            body.close();
-        }
-
-        @Override
-        public boolean isReady() {
-            return containerStream().isReady();
-        }
-
-        @Override
-        public void setWriteListener(WriteListener listener) {
-            containerStream().setWriteListener(listener);
-        }
-
-        private ServletOutputStream containerStream() {
-            try {
-                return getResponse().getOutputStream();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
     }
 }

@@ -30,6 +30,9 @@ final class ResponseBody extends OutputStream {
     private boolean fileUnusable;
     private boolean closed;
 
+    /** Whether the body counts as empty, although {@link #undoReset} can still restore its content. */
+    private boolean reset;
+
     /** {@code timedOut} is whether the transaction's time is over. */
     ResponseBody(BooleanSupplier timedOut) {
         this.timedOut = timedOut;
@@ -44,6 +47,9 @@ final class ResponseBody extends OutputStream {
     public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
         if (closed) {
             return;
+        }
+        if (reset) {
+            clear();
         }
         if (isEndless()) {
             throw new IOException("the global transaction has timed out while its response was still growing."
@@ -89,11 +95,14 @@ final class ResponseBody extends OutputStream {
     }
 
     synchronized long size() {
-        return fileSize + tail.size();
+        return reset ? 0 : fileSize + tail.size();
     }
 
     /** Makes no empty write, because a container may reject any write once the declared length is reached. */
     synchronized void writeTo(OutputStream out) throws IOException {
+        if (reset) {
+            return;
+        }
         if (file != null) {
             file.seek(0);
             byte[] part = new byte[COPY_SIZE];
@@ -108,15 +117,36 @@ final class ResponseBody extends OutputStream {
         }
     }
 
-    /** Ignores further writes until {@link #clear}, as a container does. */
+    /** Ignores further writes until {@link #reset} or {@link #clear}, as a container does. */
     @Override
     public synchronized void close() {
         closed = true;
     }
 
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /** Empties and reopens the body. The next write or reset discards the content for good. */
+    synchronized void reset() {
+        if (reset) {
+            clear();
+        }
+        closed = false;
+        reset = true;
+    }
+
+    /** Restores the content from before the last {@link #reset}. Returns false if it is gone. */
+    synchronized boolean undoReset() {
+        boolean restorable = reset;
+        reset = false;
+        return restorable;
+    }
+
     /** Discards the content and its file. */
     synchronized void clear() {
         closed = false;
+        reset = false;
         tail.reset();
         fileSize = 0;
         try {

@@ -2,11 +2,14 @@ package dev.concordat.participant.internal.adapter.servlet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.TransactionId;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.Filter;
 import jakarta.servlet.ServletException;
@@ -17,12 +20,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.http.converter.HttpMessageNotWritableException;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.web.filter.ForwardedHeaderFilter;
 
-/** Tests the parts of a response other than its body: the content length and redirects. */
+/** Tests the parts of a response other than its body: the content length, the charset, its end and redirects. */
 class BranchesResponseTest {
 
     private final MockHttpServletRequest request = new MockHttpServletRequest("POST", "/work");
@@ -73,6 +79,59 @@ class BranchesResponseTest {
 
         assertThat(response.getContentLength()).isEqualTo(4);
         assertThat(response.getContentAsString()).isEqualTo("four");
+    }
+
+    @Test
+    void contentTypeNamesTheCharsetOfTheWriter() throws Exception {
+        serve((received, response) -> {
+            response.setContentType("text/plain");
+            response.getWriter().write("Zoë");
+        });
+
+        assertThat(response.getContentType()).isEqualTo("text/plain;charset=ISO-8859-1");
+        assertThat(response.getContentAsString()).isEqualTo("Zoë");
+    }
+
+    @Test
+    void closedResponseIgnoresTheHandlerButStillGetsTheBranchList() throws Exception {
+        serve((received, response) -> {
+            response.getOutputStream().close();
+            response.setStatus(404);
+            response.setHeader("X-Late", "yes");
+            assertThat(response.isCommitted()).isTrue();
+        });
+
+        assertThat(response.getStatus()).isEqualTo(200);
+        assertThat(response.getHeaderNames()).contains(BranchesHeader.NAME).doesNotContain("X-Late");
+    }
+
+    @Test
+    void refusalReplacesAClosedResponse() throws Exception {
+        serve((received, response) -> {
+            response.getWriter().append("done").close();
+            TransactionId id = BranchScope.current().orElseThrow().transaction();
+            new RefusalResolver()
+                    .resolveException(received, response, null, new BranchRefusedException(id, "no", null));
+        });
+
+        assertThat(response.getStatus()).isEqualTo(409);
+        assertThat(response.getContentType()).isEqualTo("application/problem+json");
+        assertThat(response.getContentAsString()).startsWith("{").contains("branch-refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void flushedBodySurvivesAMissingConverterButNotAFailedOne(boolean missing) throws Exception {
+        serve((received, response) -> {
+            response.getOutputStream().print("file");
+            response.flushBuffer();
+            response.resetBuffer();
+            Exception thrown = new HttpMessageNotWritableException("failed", missing ? null : new IOException());
+            new RefusalResolver().resolveException(received, response, null, thrown);
+            response.setStatus(500);
+        });
+
+        assertThat(response.getStatus() + response.getContentAsString()).isEqualTo(missing ? "200file" : "500");
     }
 
     @Test
