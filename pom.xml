@@ -100,6 +100,8 @@
     <probe.runs>40</probe.runs>
     <probe.kills>4</probe.kills>
     <probe.kills.runs>24</probe.kills.runs>
+    <!-- The number of handlers that ServletResponsesIT generates for each container. -->
+    <responses.programs>500</responses.programs>
     <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
     <services.count></services.count>
     <!-- How many services of the fixed set run; empty for all. The first ones cover the most pairs. -->
@@ -787,6 +789,7 @@
         <probe.runs>5000</probe.runs>
         <probe.kills>20</probe.kills>
         <probe.kills.runs>5000</probe.kills.runs>
+        <responses.programs>2500</responses.programs>
         <services.count>200</services.count>
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>

@@ -49,6 +49,8 @@
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>
+        <module>containers/boot-3.5</module>
+        <module>containers/boot-4.2</module>
         <!-- The longest modules come first. -->
         <module>faults</module>
         <module>features</module>

@@ -15,6 +15,8 @@
     <!-- The probe: the seed of a single plan, or the first seed. The root POM has the numbers of plans. -->
     <probe.seed></probe.seed>
     <probe.first>1</probe.first>
+    <!-- The seeds of single programs of ServletResponsesIT. -->
+    <responses.seed></responses.seed>
   </properties>
 
   <dependencies>
@@ -48,6 +50,23 @@
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-verification-boot42</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- The same for ServletResponsesIT. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-containers-boot35</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-containers-boot42</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
@@ -149,6 +168,8 @@
             <probe.first>${probe.first}</probe.first>
             <probe.kills>${probe.kills}</probe.kills>
             <probe.kills.runs>${probe.kills.runs}</probe.kills.runs>
+            <responses.seed>${responses.seed}</responses.seed>
+            <responses.programs>${responses.programs}</responses.programs>
           </systemPropertyVariables>
         </configuration>
       </plugin>

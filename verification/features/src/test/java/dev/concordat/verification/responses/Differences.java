@@ -1,0 +1,160 @@
+package dev.concordat.verification.responses;
+
+import dev.concordat.verification.responses.Comparison.Event;
+import dev.concordat.verification.responses.Comparison.Mismatch;
+import dev.concordat.verification.responses.app.Action;
+import dev.concordat.verification.responses.app.Action.Kind;
+import dev.concordat.verification.responses.app.Observation;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** The documented ways in which a response differs inside a global transaction. Every other difference is a fault. */
+final class Differences {
+
+    static final String PAGE = "docs/reference/servlet-responses.md";
+
+    /** {@code statement} is the beginning of a row on the {@link #PAGE}. */
+    record Difference(String statement, BiPredicate<Comparison, Mismatch> explains) {}
+
+    static final List<Difference> ALL = List.of(
+            new Difference("The starter adds headers", Differences::isAddedHeader),
+            new Difference("The response has a `Content-Length`", Differences::isFraming),
+            new Difference("A flush or a full buffer does not commit", Differences::isAfterFlush),
+            new Difference("An exception replaces the response", Differences::isAfterException),
+            new Difference("A wrong declared length is corrected", Differences::isWrongLength),
+            new Difference("A handler can use both the stream and the writer", Differences::isStreamAfterWriter),
+            new Difference("Other invalid calls can succeed", Differences::isInvalidCall),
+            new Difference("A complete response is committed immediately", Differences::isLateCommit),
+            new Difference("The charset is that of the text that is sent", Differences::isCharsetOfText),
+            new Difference("On Jetty, an emoji", Differences::isUnmappableEmoji));
+
+    private Differences() {}
+
+    static List<Mismatch> unexplained(Comparison run) {
+        return run.mismatches().stream()
+                .filter(mismatch ->
+                        ALL.stream().noneMatch(each -> each.explains().test(run, mismatch)))
+                .toList();
+    }
+
+    private static boolean isAddedHeader(Comparison run, Mismatch mismatch) {
+        return mismatch.aspect().startsWith("concordat-") || mismatch.is("vary", "cache-control");
+    }
+
+    private static boolean isFraming(Comparison run, Mismatch mismatch) {
+        return mismatch.is("transfer-encoding")
+                || (mismatch.is("content-length") && mismatch.outside().isEmpty());
+    }
+
+    private static boolean isAfterFlush(Comparison run, Mismatch mismatch) {
+        if (mismatch.is("isCommitted") && run.isAt(mismatch, event -> isOnlyFlushed(event.after()))) {
+            return true;
+        }
+        boolean byConverter = mismatch.is("content-type", "content-disposition");
+        // Undertow loses the unsent rest of its buffer when Spring MVC fails to write the returned value.
+        boolean lostRest = mismatch.is("body", "intact") && run.server().container() == Container.UNDERTOW;
+        return run.follows(
+                mismatch,
+                event -> isOnlyFlushed(event.before())
+                        && (event.is(Kind.HEADER)
+                                || (byConverter && event.is(Kind.RETURN))
+                                || (lostRest && event.is(Action.RETURN_OBJECT))));
+    }
+
+    private static boolean isOnlyFlushed(Observation state) {
+        return state.committed() && !state.ended();
+    }
+
+    private static boolean isAfterException(Comparison run, Mismatch mismatch) {
+        return run.follows(
+                mismatch, event -> event.is(Kind.THROW) && event.before().committed());
+    }
+
+    private static boolean isWrongLength(Comparison run, Mismatch mismatch) {
+        int last = run.program().steps().size() - 1;
+        return run.follows(
+                mismatch, event -> hasWrongLength(event.after(), event.position() == last) || addsWrongLength(event));
+    }
+
+    private static boolean hasWrongLength(Observation state, boolean last) {
+        return state.declared() >= 0
+                && (state.written() > state.declared()
+                        || ((last || state.ended()) && state.written() < state.declared()));
+    }
+
+    /** Spring MVC declares the length of a returned string, whatever the handler has written before. */
+    private static boolean addsWrongLength(Event event) {
+        Observation state = event.before();
+        return (event.is(Kind.RETURN, Kind.THROW) || event.is(Action.FORWARD))
+                && !state.ended()
+                && (state.declared() >= 0
+                        || (event.is(Action.RETURN_STRING) && state.written() > 0 && !state.committed()));
+    }
+
+    /** Spring MVC writes a returned value or an exception handler's response to the stream. */
+    private static boolean isStreamAfterWriter(Comparison run, Mismatch mismatch) {
+        boolean failed = run.outside().response().status() >= 400;
+        return run.follows(
+                mismatch,
+                event -> (event.is(Kind.RETURN, Kind.THROW) || event.is(Action.FORWARD))
+                        && event.before().hasWriter()
+                        && (failed || !event.before().ended()));
+    }
+
+    /** Output after the end has no effect, so only its exception may differ, and the error page that this can suppress. */
+    private static boolean isInvalidCall(Comparison run, Mismatch mismatch) {
+        boolean suppressedPage = mismatch.is("body", "intact", "content-type", "content-length")
+                && run.follows(mismatch, event -> event.is(Action.SEND_ERROR))
+                && run.follows(mismatch, Differences::isOutputAfterEnd);
+        return suppressedPage
+                || (mismatch.is("exception") && mismatch.inside().isEmpty())
+                || run.follows(mismatch, event -> event.isRejected() && !isOutputAfterEnd(event))
+                || run.follows(
+                        mismatch,
+                        event -> event.is(Kind.REPLACE) && event.before().committed());
+    }
+
+    private static boolean isOutputAfterEnd(Event event) {
+        return event.before().ended() && event.is(Kind.WRITE, Kind.FLUSH, Kind.CLOSE, Kind.RETURN);
+    }
+
+    /** Undertow also shows headers that it will not send, and ignores the flush of an included handler. */
+    private static boolean isLateCommit(Comparison run, Mismatch mismatch) {
+        boolean undertow = run.server().container() == Container.UNDERTOW;
+        return (mismatch.is("isCommitted") && run.isAt(mismatch, event -> isCommittedLate(event.after())))
+                || run.follows(mismatch, event -> isCommittedLate(event.before()) && !event.is(Kind.FLUSH, Kind.CLOSE))
+                || (undertow
+                        && mismatch.is("getHeaders")
+                        && run.isAt(mismatch, event -> event.before().ended()))
+                || (undertow
+                        && run.outside().response().status() == 500
+                        && run.follows(mismatch, event -> event.is(Action.INCLUDE)));
+    }
+
+    private static boolean isCommittedLate(Observation state) {
+        return state.ended() && !state.committed();
+    }
+
+    private static boolean isCharsetOfText(Comparison run, Mismatch mismatch) {
+        boolean jetty = run.server().container().isJetty();
+        return mismatch.is("content-type")
+                && withoutParameters(mismatch.outside()).equals(withoutParameters(mismatch.inside()))
+                && run.follows(
+                        mismatch,
+                        event -> event.before().hasWriter()
+                                && (event.is(Kind.REPLACE) || (jetty && event.is(Kind.HEADER))));
+    }
+
+    private static String withoutParameters(String contentType) {
+        return contentType.replaceFirst(";.*", "");
+    }
+
+    private static boolean isUnmappableEmoji(Comparison run, Mismatch mismatch) {
+        return run.server().container().isJetty()
+                && mismatch.is("body", "content-length")
+                && run.follows(
+                        mismatch,
+                        event -> event.is(Action.EMOJI)
+                                && event.after().charset().equals("ISO-8859-1"));
+    }
+}
