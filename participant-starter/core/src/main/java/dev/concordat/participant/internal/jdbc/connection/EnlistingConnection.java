@@ -344,7 +344,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
                 .isEmpty()) {
             return null;
         }
-        target.onOpen(statement);
+        target.use().onOpen(statement);
         return new StatementRecipe(factory);
     }
 }

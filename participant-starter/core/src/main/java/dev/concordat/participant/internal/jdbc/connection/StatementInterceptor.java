@@ -73,12 +73,12 @@ final class StatementInterceptor {
     /** Wrappers often leave the statement open with which they set their tenant. */
     void onOpen(Statement statement) throws SQLException {
         if (!target.variables().changeOf(lastSql).standalone()) {
-            target.onOpen(statement);
+            target.use().onOpen(statement);
         }
     }
 
     void onClose(Statement statement) {
-        target.onClose(statement);
+        target.use().onClose(statement);
     }
 
     /** A result set cannot follow the wrapper to another physical connection, as a statement does. */

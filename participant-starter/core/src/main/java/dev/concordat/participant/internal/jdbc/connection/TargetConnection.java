@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -130,14 +129,6 @@ final class TargetConnection implements ApplicationConnection {
 
     SessionUse use() {
         return use;
-    }
-
-    void onOpen(Statement statement) {
-        use.onOpen(statement);
-    }
-
-    void onClose(Statement statement) {
-        use.onClose(statement);
     }
 
     ConnectionCloser closer() {

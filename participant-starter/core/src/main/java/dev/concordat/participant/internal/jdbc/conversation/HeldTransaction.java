@@ -1,13 +1,9 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
-import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
-import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
-import dev.concordat.participant.internal.support.LogRate;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -20,8 +16,6 @@ import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
@@ -36,8 +30,6 @@ import org.slf4j.LoggerFactory;
 final class HeldTransaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldTransaction.class);
-    private static final LogRate REFUSAL_LINES =
-            new LogRate(count -> LOG.info("More branches refused their vote than were logged, leftOut={}", count));
 
     private final HeldTransactions manager;
     private final BranchTransaction transaction;
@@ -48,15 +40,13 @@ final class HeldTransaction {
     private final ConversationLock conversationLock;
     private final HeldSavepoints savepoints;
     private final HeldVariables variables;
-
-    /** The units of work whose callbacks wait for the outcome. Guarded by itself. */
-    private final List<BranchKey> deferred = new ArrayList<>();
+    private final HeldCallbacks callbacks;
+    private final HeldVoter voter;
 
     /** Serializes requests for the vote. */
     private final ReentrantLock voteLock = new ReentrantLock();
 
     private volatile @Nullable Future<?> timer;
-    private volatile @Nullable String voteFailure;
 
     HeldTransaction(
             HeldTransactions manager, BranchTransaction transaction, HeldConnection heldConnection, Duration timeLeft) {
@@ -66,6 +56,8 @@ final class HeldTransaction {
         this.conversationLock = new ConversationLock(transaction);
         this.variables = new HeldVariables(transaction, heldConnection);
         this.savepoints = new HeldSavepoints(transaction, heldConnection, variables, conversationLock::usesSavepoint);
+        this.callbacks = new HeldCallbacks(manager.callbacks());
+        this.voter = new HeldVoter(transaction, heldConnection, variables);
         this.deadline = System.nanoTime() + timeLeft.toNanos();
     }
 
@@ -135,9 +127,8 @@ final class HeldTransaction {
 
     /** Waits for access and begins the work. The access lasts until {@link #commitWork} or {@link #rollBackWork}. */
     void begin(HeldWork work) throws SQLException {
-        CallEnlistment enlistment = conversationLock.acquire(
-                work,
-                call -> new CallEnlistment(this, work.scope(), call, deferred().size()));
+        CallEnlistment enlistment =
+                conversationLock.acquire(work, call -> new CallEnlistment(this, work.scope(), call, callbacks.count()));
         try {
             lockConnection(work);
             try {
@@ -265,11 +256,7 @@ final class HeldTransaction {
 
     /** Defers the work's after-commit callbacks until the global outcome is known. */
     void deferCallbacks(HeldWork work) {
-        BranchKey workKey = key().withBranch(work.id());
-        manager.callbacks().defer(workKey);
-        synchronized (deferred) {
-            deferred.add(workKey);
-        }
+        callbacks.defer(key().withBranch(work.id()));
     }
 
     void leave(CallEnlistment enlistment, HeldEnlistment.Outcome outcome) {
@@ -299,14 +286,7 @@ final class HeldTransaction {
         } finally {
             heldConnection.unlock();
         }
-        List<BranchKey> undone;
-        synchronized (deferred) {
-            List<BranchKey> tail =
-                    deferred.subList(Math.min(enlistment.initialDeferredCount(), deferred.size()), deferred.size());
-            undone = List.copyOf(tail);
-            tail.clear();
-        }
-        undone.forEach(workKey -> manager.callbacks().fire(workKey, false));
+        callbacks.rollBackTo(enlistment.initialDeferredCount());
     }
 
     /** Returns the vote, which is the same for every request. */
@@ -317,10 +297,10 @@ final class HeldTransaction {
             if (action instanceof VoteAction.Voted previous) {
                 return withReceipts(previous.vote());
             }
-            VoteOutcome result = execute(action);
+            VoteOutcome result = voter.execute(action, this::timeLeft, this::withReceipts);
             Vote vote = result.vote();
             conversationLock.recordVote(vote);
-            manager.onEnd(this, vote, deferred(), new HeldState.Voted());
+            manager.onEnd(this, vote, callbacks.keys(), new HeldState.Voted());
             return result;
         } finally {
             voteLock.unlock();
@@ -330,48 +310,13 @@ final class HeldTransaction {
     /** Votes at a coordinator's request. The log is then the only place with the server's message. */
     VoteOutcome voteOnRequest() {
         VoteOutcome outcome = vote();
-        if (voteFailure != null && REFUSAL_LINES.tryAcquire()) {
-            LOG.info(
-                    "A branch refused its vote, transaction={}, branch={}, problem={}",
-                    key().transaction(),
-                    key().branch(),
-                    voteFailure);
-        }
+        voter.logFailure();
         return outcome;
     }
 
     /** Returns why the vote failed, with the server's message, which the vote itself lacks. */
     Optional<String> voteFailure() {
-        return Optional.ofNullable(voteFailure);
-    }
-
-    private VoteOutcome refuse(String problem, @Nullable Exception failure) {
-        voteFailure = problem + SqlStates.describe(failure);
-        return VoteOutcome.refused(problem + FailureSummary.ofVote(failure));
-    }
-
-    private VoteOutcome execute(VoteAction action) {
-        if (action instanceof VoteAction.RollBack refusal) {
-            heldConnection.rollBack();
-            return new VoteOutcome(Vote.REFUSED, refusal.reason());
-        }
-        heldConnection.lock();
-        try {
-            variables.beforeVote();
-            BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
-            if (result.vote() == Vote.PREPARED && transaction.driver().state() == DriverView.State.IDLE) {
-                borrowed().markIdle();
-            }
-            heldConnection.release();
-            return result.vote() == Vote.REFUSED
-                    ? refuse("it could not be prepared: ", result.failure())
-                    : withReceipts(result.vote());
-        } catch (SQLException e) {
-            heldConnection.rollBack();
-            return refuse("its settings could not be restored: ", e);
-        } finally {
-            heldConnection.unlock();
-        }
+        return voter.failure();
     }
 
     /** Adds the sum of the receipts to a prepared vote. */
@@ -402,13 +347,7 @@ final class HeldTransaction {
     private void end(HeldState.Ended end) {
         if (conversationLock.end(end)) {
             heldConnection.rollBack();
-            manager.onEnd(this, null, deferred(), end);
-        }
-    }
-
-    private List<BranchKey> deferred() {
-        synchronized (deferred) {
-            return List.copyOf(deferred);
+            manager.onEnd(this, null, callbacks.keys(), end);
         }
     }
 

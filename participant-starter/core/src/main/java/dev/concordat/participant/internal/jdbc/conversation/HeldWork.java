@@ -21,16 +21,12 @@ import dev.concordat.protocol.Vote;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.StringUtils;
 
 /**
  * One unit of work in a held transaction: a local transaction of the application, or a single statement outside one. Such
@@ -45,13 +41,13 @@ public final class HeldWork extends LocalBranch {
     private final HeldVariables.Claim claim;
     private final Thread thread = Thread.currentThread();
     private final Optional<LocalTransactions.LocalTransaction> local = LocalTransactions.innermost();
-    private final List<Statement> statements = new ArrayList<>();
+    private final WorkStatements statements;
+    private final WorkSchema schema;
     private @Nullable String savepoint;
     private int initialNestedCommits;
     private boolean appearsReadOnly = true;
     private boolean rollsBackNext;
     private boolean usesSavepointNext;
-    private int seenSchemaChanges;
     private VariableChange changesNext = VariableChange.NONE;
 
     /** What the application has declared. */
@@ -66,6 +62,8 @@ public final class HeldWork extends LocalBranch {
         this.held = held;
         this.kind = kind;
         this.claim = new HeldVariables.Claim(scope);
+        this.statements = new WorkStatements(held.key());
+        this.schema = new WorkSchema(held.transaction(), held.session(), held.borrowed(), this::runExclusively);
     }
 
     /** Runs the work's statements with these variables. At its commit, {@code onChange} receives those that it has changed. */
@@ -121,22 +119,6 @@ public final class HeldWork extends LocalBranch {
         statements.add(statement);
     }
 
-    private void closeStatements() {
-        for (Statement statement : statements) {
-            try {
-                statement.close();
-            } catch (SQLException e) {
-                // The connection may be closed already, and the statement with it.
-                LOG.debug(
-                        "Could not close a statement, transaction={}, branch={}",
-                        key().transaction(),
-                        key().branch(),
-                        e);
-            }
-        }
-        statements.clear();
-    }
-
     public BorrowedConnection borrowed() {
         return held.borrowed();
     }
@@ -170,9 +152,9 @@ public final class HeldWork extends LocalBranch {
         rollsBackNext |= traits.rollsBackToSavepoint();
         usesSavepointNext |= traits.usesSavepoint();
         if (traits.changesSchema()) {
-            seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
+            schema.recordChange();
         } else {
-            requireOriginalSchema();
+            schema.requireOriginal();
         }
     }
 
@@ -185,38 +167,7 @@ public final class HeldWork extends LocalBranch {
 
     /** Runs the application's change of the catalog, which outlives the transaction. */
     public void changeSchema(Sql.Action change) throws SQLException {
-        runExclusively(() -> {
-            String before = borrowed().connection().getCatalog();
-            change.run();
-            if (StringUtils.hasLength(before)) {
-                borrowed().rememberCatalog(before);
-            } else {
-                borrowed().markUnrestorable();
-            }
-            if (Objects.equals(before, borrowed().connection().getCatalog())
-                    && held.session().schemaChanges().get() == 0) {
-                return;
-            }
-            seenSchemaChanges = held.session().schemaChanges().incrementAndGet();
-        });
-    }
-
-    /** Refuses a statement that would run in the schema that other work has chosen. */
-    private void requireOriginalSchema() throws SQLException {
-        int changes = held.session().schemaChanges().get();
-        if (changes == seenSchemaChanges
-                || changes == held.session().verifiedSchemaChanges().get()) {
-            return;
-        }
-        runExclusively(() -> {
-            String expected = held.session().profile().schema();
-            String actual =
-                    transaction().driver().profile(borrowed().connection()).schema();
-            if (!actual.equals(expected)) {
-                throw Refusals.schemaChangedByOtherWork(key().transaction(), expected, actual);
-            }
-        });
-        held.session().verifiedSchemaChanges().set(changes);
+        schema.change(change);
     }
 
     /**
@@ -312,7 +263,7 @@ public final class HeldWork extends LocalBranch {
 
     @Override
     public void commit() throws SQLException {
-        closeStatements();
+        statements.close();
         boolean query = keep();
         LocalWork work = scope().branches().local().awaitsRetry() ? LocalWorkResolver.current() : LocalWork.UNKNOWN;
         scope().branches().local().recordJoin(id(), key().branch(), held.instance(), work);
@@ -384,7 +335,7 @@ public final class HeldWork extends LocalBranch {
     @Override
     public void rollBack() throws SQLException {
         transaction().describeSelfConflict().ifPresent(scope()::setFailureHint);
-        closeStatements();
+        statements.close();
         try {
             if (!held.hasEnded()) {
                 held.rollBackWork(this);
