@@ -234,7 +234,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(internal("coordinator.client", "coordinator.discovery"))
             .and()
             .haveNameNotMatching(
-                    ".*\\.(PropagatingHttpClient|JdkHttpAdapter|JdkClientLifecycle|RequestForwarder|ForwardingClient|ClientRedirects|JdkClientBeanPostProcessor)\\b.*")
+                    ".*\\.(PropagatingHttpClient|JdkHttpAdapter|JdkClientLifecycle|JdkClientBuilders|RequestForwarder|ForwardingClient|ClientRedirects|JdkClientBeanPostProcessor)\\b.*")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.net.http..")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -17,9 +18,15 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Checks the context in which OkHttp runs the callbacks of enqueued calls, which Retrofit's futures also complete in. */
+@ExtendWith(OutputCaptureExtension.class)
 class OkHttpCallbacksTest {
+
+    private static final String LIMIT_WARNING = "setMaxRequestsPerHost(1000)";
 
     @AutoClose
     private final ScriptedParticipant server = new ScriptedParticipant();
@@ -71,6 +78,41 @@ class OkHttpCallbacksTest {
         assertThat(enqueue(() -> BranchScope.current().or(ThreadBinding::strayThreadOrigin))
                         .join())
                 .isEmpty();
+    }
+
+    @Test
+    void theDefaultLimitCausesOneWarningForEnqueuedCalls(CapturedOutput output) throws IOException {
+        client.newCall(new Request.Builder().url(server.url("/ok")).build())
+                .execute()
+                .close();
+        assertThat(output).doesNotContain(LIMIT_WARNING);
+
+        enqueue(() -> "first").join();
+        enqueue(() -> "second").join();
+
+        assertThat(output.getAll()).containsOnlyOnce(LIMIT_WARNING);
+    }
+
+    @Test
+    void theDefaultLimitCausesNoWarningOutsideTransactions(CapturedOutput output) {
+        transaction.close();
+
+        enqueue(() -> "outside").join();
+
+        assertThat(output).doesNotContain(LIMIT_WARNING);
+    }
+
+    @Test
+    void raisedLimitsCauseAWarningOnlyWhenCallsAreQueued(CapturedOutput output) {
+        client.dispatcher().setMaxRequestsPerHost(1000);
+        client.dispatcher().setMaxRequests(1);
+        enqueue(() -> "alone").join();
+        assertThat(output).doesNotContain(LIMIT_WARNING);
+
+        var unused = enqueue(() -> List.of(enqueue(() -> "first"), enqueue(() -> "second")));
+        transaction.scope.tasks().awaitAll();
+
+        assertThat(output.getAll()).containsOnlyOnce(LIMIT_WARNING);
     }
 
     private <T> CompletableFuture<T> enqueue(Supplier<T> callback) {

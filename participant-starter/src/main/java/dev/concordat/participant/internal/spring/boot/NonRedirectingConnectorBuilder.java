@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.spring.boot;
 
+import dev.concordat.participant.internal.adapter.webflux.ConnectorBuilders;
 import dev.concordat.participant.internal.adapter.webflux.NonRedirectingConnector;
+import dev.concordat.participant.internal.support.BuilderPair;
 import java.util.Collection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,19 +11,22 @@ import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
 import org.springframework.http.client.reactive.ClientHttpConnector;
 
-/** Builds each connector in two variants: with the application's settings, and with redirects disabled. */
+/** Builds each connector in two variants: with the application's settings, and for the calls of global transactions. */
 public record NonRedirectingConnectorBuilder(ClientHttpConnectorBuilder<?> builder)
         implements ClientHttpConnectorBuilder<ClientHttpConnector> {
 
     @Override
     public ClientHttpConnector build(@Nullable HttpClientSettings settings) {
-        ClientHttpConnector configured = builder.build(settings);
+        BuilderPair<? extends ClientHttpConnectorBuilder<?>> builders = ConnectorBuilders.pair(builder);
+        ClientHttpConnector configured = builders.configured().build(settings);
         HttpClientSettings effective = settings == null ? HttpClientSettings.defaults() : settings;
-        if (effective.redirects() == HttpRedirects.DONT_FOLLOW) {
+        boolean follow = effective.redirects() != HttpRedirects.DONT_FOLLOW;
+        if (!follow && !builders.differs()) {
             return new NonRedirectingConnector(configured, () -> configured, false);
         }
         HttpClientSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);
-        return new NonRedirectingConnector(configured, () -> builder.build(withoutRedirects), true);
+        return new NonRedirectingConnector(
+                configured, () -> builders.transactional().build(withoutRedirects), follow);
     }
 
     @Override

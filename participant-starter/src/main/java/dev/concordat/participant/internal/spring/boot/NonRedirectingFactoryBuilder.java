@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.spring.boot;
 
 import dev.concordat.participant.internal.adapter.springweb.NonRedirectingRequestFactory;
+import dev.concordat.participant.internal.adapter.springweb.RequestFactoryBuilders;
+import dev.concordat.participant.internal.support.BuilderPair;
 import java.util.Collection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,19 +11,22 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
-/** Builds each request factory in two variants: with the application's settings, and with redirects disabled. */
+/** Builds each request factory in two variants: with the application's settings, and for the calls of global transactions. */
 public record NonRedirectingFactoryBuilder(ClientHttpRequestFactoryBuilder<?> builder)
         implements ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> {
 
     @Override
     public ClientHttpRequestFactory build(@Nullable HttpClientSettings settings) {
-        ClientHttpRequestFactory configured = builder.build(settings);
+        BuilderPair<? extends ClientHttpRequestFactoryBuilder<?>> builders = RequestFactoryBuilders.pair(builder);
+        ClientHttpRequestFactory configured = builders.configured().build(settings);
         HttpClientSettings effective = settings == null ? HttpClientSettings.defaults() : settings;
-        if (effective.redirects() == HttpRedirects.DONT_FOLLOW) {
+        boolean follow = effective.redirects() != HttpRedirects.DONT_FOLLOW;
+        if (!follow && !builders.differs()) {
             return new NonRedirectingRequestFactory(configured, () -> configured, false);
         }
         HttpClientSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);
-        return new NonRedirectingRequestFactory(configured, () -> builder.build(withoutRedirects), true);
+        return new NonRedirectingRequestFactory(
+                configured, () -> builders.transactional().build(withoutRedirects), follow);
     }
 
     @Override

@@ -117,6 +117,11 @@ public final class OkHttpAdapter {
         boolean keepBound = task.isPresent();
         try {
             rejectWebSocketIfStrict(chain.request());
+            if (task.isPresent()
+                    && call.isPresent()
+                    && call.get().origin().needsBranch(chain.request().url().uri())) {
+                task.get().limits.check();
+            }
             if (!seenAtStart && call.isEmpty()) {
                 checkUnknownOrigin(chain.request());
             } else if (!seenAtStart) {

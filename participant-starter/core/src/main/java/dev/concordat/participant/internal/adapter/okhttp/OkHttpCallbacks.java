@@ -22,13 +22,20 @@ final class OkHttpCallbacks extends AbstractExecutorService {
     private static final ThreadLocal<@Nullable Task> TASK = new ThreadLocal<>();
 
     private final ExecutorService delegate;
+    private final DispatcherLimits limits;
 
     /** One enqueued call with its callback. */
     static final class Task {
 
+        final DispatcherLimits limits;
+
         private boolean claimed;
         private BranchScope.@Nullable Binding binding;
         private Consumer<Throwable> onFailure = failure -> {};
+
+        Task(DispatcherLimits limits) {
+            this.limits = limits;
+        }
 
         void closeAtEnd(BranchScope.Binding open, Consumer<Throwable> onCallbackFailure) {
             binding = open;
@@ -36,8 +43,9 @@ final class OkHttpCallbacks extends AbstractExecutorService {
         }
     }
 
-    private OkHttpCallbacks(ExecutorService delegate) {
+    private OkHttpCallbacks(ExecutorService delegate, DispatcherLimits limits) {
         this.delegate = delegate;
+        this.limits = limits;
     }
 
     /** Wraps the executor in place, because the application may hold the dispatcher to cancel calls or change its limits. */
@@ -47,7 +55,8 @@ final class OkHttpCallbacks extends AbstractExecutorService {
             synchronized (dispatcher) {
                 ExecutorService executor = dispatcher.executorService();
                 if (!(executor instanceof OkHttpCallbacks)) {
-                    OkHttpMember.EXECUTOR.set(dispatcher, new OkHttpCallbacks(executor));
+                    OkHttpMember.EXECUTOR.set(
+                            dispatcher, new OkHttpCallbacks(executor, new DispatcherLimits(dispatcher)));
                 }
             }
         }
@@ -67,7 +76,7 @@ final class OkHttpCallbacks extends AbstractExecutorService {
     public void execute(Runnable work) {
         delegate.execute(() -> {
             Task outer = TASK.get();
-            Task task = new Task();
+            Task task = new Task(limits);
             TASK.set(task);
             try {
                 work.run();

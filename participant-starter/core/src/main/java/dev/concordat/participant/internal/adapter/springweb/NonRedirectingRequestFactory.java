@@ -33,7 +33,7 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
      * Creates a factory that delegates to one of two factories.
      *
      * @param configured the factory with the application's settings
-     * @param nonRedirecting the same factory with redirects disabled; created on first use
+     * @param nonRedirecting the same factory with redirects disabled and its default limits raised; created on first use
      * @param followRedirects whether the application wants redirects to be followed
      */
     public NonRedirectingRequestFactory(

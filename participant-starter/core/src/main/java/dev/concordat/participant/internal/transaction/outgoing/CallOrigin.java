@@ -93,7 +93,8 @@ public final class CallOrigin {
         return new LenientCall(calls, call, address, onWrite);
     }
 
-    private boolean needsBranch(URI address) {
+    /** Returns whether a call to this address is enlisted. */
+    public boolean needsBranch(URI address) {
         return !scope.isReadOnly() && calls.isListed(address);
     }
 
