@@ -274,10 +274,13 @@ public final class BorrowedConnection implements AutoCloseable {
             restore(!idle);
         }
         LockingSession session = locking;
-        if (session == null) {
-            connection.close();
-        } else {
+        if (session != null) {
             session.giveBack(discardOnClose || isBroken());
+        } else if (discardOnClose) {
+            // A pool or wrapper that resets its connection fails now, because the session has ended.
+            JdbcUtils.closeConnection(connection);
+        } else {
+            connection.close();
         }
     }
 
