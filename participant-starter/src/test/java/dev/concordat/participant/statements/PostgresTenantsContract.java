@@ -4,6 +4,7 @@ import static dev.concordat.participant.statements.StatementsService.add;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
@@ -115,6 +116,29 @@ abstract class PostgresTenantsContract extends TenantsContract {
 
         caller.call(() ->
                 assertThat(jdbc.queryForObject("show " + name, String.class)).isNotEqualTo(value));
+    }
+
+    @Test
+    void valueReachesLaterCallsAlthoughAWrapperResetsItsTenant() throws Exception {
+        use(wrap(Way.SET, new EnlistingDataSource(service.mainPool, declaring(Set.of(), false))));
+
+        caller.call(() -> jdbc.queryForList("select set_config('timezone', 'Asia/Tokyo', false)"));
+
+        caller.call(() ->
+                assertThat(jdbc.queryForObject("show timezone", String.class)).isEqualTo("Asia/Tokyo"));
+    }
+
+    /** The wrapper's reset reaches another session than the held one. */
+    @Test
+    void builtInSettingOfALocalTransactionDoesNotStayInThePool() throws Exception {
+        use(Way.RESET_ALL, "main");
+        caller.call(() -> as(RED, () -> {
+            jdbc.queryForList("select set_config('timezone', 'Asia/Tokyo', false)");
+            write("a");
+        }));
+        caller.commit();
+
+        assertThat(service.queryEachSession("show timezone")).doesNotContain("Asia/Tokyo");
     }
 
     @Test

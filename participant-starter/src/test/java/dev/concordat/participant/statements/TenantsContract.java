@@ -276,6 +276,22 @@ abstract class TenantsContract {
     }
 
     @Test
+    void builtInSettingThatFollowsAQueryEndsWithItsReset() throws Exception {
+        String show = service.postgres ? "show timezone" : "select @@time_zone";
+        String original = jdbc.queryForObject(show, String.class);
+        caller.call(() -> {
+            try (Connection connection = service.dataSource("main").getConnection()) {
+                names(on(connection));
+                execute(connection, "set timezone = 'Asia/Tokyo'", "set time_zone = '+09:00'");
+                add(on(connection), "a");
+                execute(connection, "reset timezone", "set time_zone = default");
+            }
+        });
+
+        caller.call(() -> assertThat(jdbc.queryForObject(show, String.class)).isEqualTo(original));
+    }
+
+    @Test
     void settingOnAConnectionOfItsOwnLastsForTheCall() throws Exception {
         for (String name : List.of(RED, BLUE)) {
             caller.call(() -> {
@@ -361,13 +377,13 @@ abstract class TenantsContract {
         use(new EnlistingDataSource(service.mainPool, declaring(declared, resetsBetweenCalls)));
     }
 
-    private DataSource use(DataSource source) {
+    DataSource use(DataSource source) {
         jdbc = new JdbcTemplate(source);
         local = new TransactionTemplate(new JdbcTransactionManager(source));
         return source;
     }
 
-    private BranchEnlistment declaring(Set<String> names, boolean resetsBetweenCalls) {
+    BranchEnlistment declaring(Set<String> names, boolean resetsBetweenCalls) {
         return new BranchEnlistment(
                         () -> service.bean(BranchSettings.class),
                         () -> service.bean(Databases.class),

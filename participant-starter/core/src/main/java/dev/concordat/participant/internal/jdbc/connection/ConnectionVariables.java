@@ -29,10 +29,14 @@ final class ConnectionVariables {
     private final BranchEnlistment enlistment;
     private final Set<String> names = new HashSet<>();
     private final Map<String, String> values = new HashMap<>();
+
+    /** The names whose last assignment was a call of {@code set_config}. A wrapper's reset of others may follow it. */
+    private final Set<String> setByFunction = new HashSet<>();
+
     private Set<String> changing = Set.of();
     private boolean unread;
     private boolean hasOtherWork;
-    private boolean lastSetByFunction;
+    private boolean changingByFunction;
     private Map<String, String> inherited = Map.of();
 
     /** The held connection on which the last statement ran. */
@@ -58,7 +62,7 @@ final class ConnectionVariables {
         VariableChange change = held ? VariableChange.NONE : changeOf(sql);
         lastHeld = held ? guard.borrowed() : lastHeld;
         hasOtherWork |= !change.standalone();
-        lastSetByFunction = sql != null && change.standalone() && guard.rules().maySetVariableByFunction(sql);
+        changingByFunction = sql != null && change.standalone() && guard.rules().maySetVariableByFunction(sql);
         changing = change.lastingAmong(names);
         if (names.containsAll(changing)) {
             return;
@@ -71,10 +75,22 @@ final class ConnectionVariables {
             // This may reset what a stored function has set there.
             lastHeld.markUnrestorable();
         }
-        // After other work, the query would change what FOUND_ROWS() returns.
-        if (!hasOtherWork && enlistment.expectsConversation() && guard.driver().state() == DriverView.State.IDLE) {
+        if (enlistment.expectsConversation()
+                && needsOriginals(change, added)
+                && guard.driver().state() == DriverView.State.IDLE) {
             remember(guard.borrowed(), guard.connection(), added);
         }
+    }
+
+    /**
+     * After other work, the query costs a wrapper's reset a round trip, and changes what FOUND_ROWS() returns. But only a custom
+     * variable has a known default, which the other work in a held transaction needs.
+     */
+    private boolean needsOriginals(VariableChange change, Set<String> added) throws SQLException {
+        return !hasOtherWork
+                || (change.standalone()
+                        && !change.resetsAll()
+                        && !added.stream().allMatch(guard.driver().variables()::isCustom));
     }
 
     private void remember(BorrowedConnection borrowed, Connection connection, Set<String> changed) throws SQLException {
@@ -87,6 +103,10 @@ final class ConnectionVariables {
     void onSuccess() {
         if (!changing.isEmpty()) {
             names.addAll(changing);
+            setByFunction.removeAll(changing);
+            if (changingByFunction) {
+                setByFunction.addAll(changing);
+            }
             unread = true;
             route.recordVariables(changing);
         }
@@ -175,7 +195,7 @@ final class ConnectionVariables {
     void passToLaterCalls(Connection connection) throws SQLException {
         BranchScope scope = BranchScope.current().orElse(null);
         if (hasOtherWork
-                || !lastSetByFunction
+                || setByFunction.isEmpty()
                 || enlistment.resetsBetweenCalls()
                 || scope == null
                 || scope.isReadOnly()) {
@@ -183,6 +203,7 @@ final class ConnectionVariables {
         }
         SessionVariables variables = guard.driver().variables();
         Map<String, String> shared = new HashMap<>(values);
+        shared.keySet().retainAll(setByFunction);
         shared.keySet()
                 .removeIf(name -> variables.selectsSchemaOrRole(name)
                         || enlistment.declaredSettings().contains(name));

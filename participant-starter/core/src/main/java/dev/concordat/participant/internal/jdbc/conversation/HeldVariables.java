@@ -108,6 +108,10 @@ final class HeldVariables {
         work.unsaved.clear();
         Set<String> changed = new HashSet<>(change.allAmong(states.keySet()));
         changed.removeIf(name -> !states.containsKey(name) && !variables().isCustom(name) && !isInProfile(name));
+        if (!changed.containsAll(change.lasting())) {
+            // Its original value is unknown, and the application's reset may reach another session.
+            held.borrowed().markUnrestorable();
+        }
         Map<String, String> differences = differences(work, changed);
         saveForOtherWork(work, differences.keySet(), false);
         saveForOtherWork(work, changed, true);
