@@ -100,6 +100,8 @@
     <probe.runs>40</probe.runs>
     <probe.kills>4</probe.kills>
     <probe.kills.runs>24</probe.kills.runs>
+    <!-- The number of generated JDBC programs for each service of JdbcSessionsIT. -->
+    <sessions.count>100</sessions.count>
     <!-- The number of handlers that ServletResponsesIT generates for each container. -->
     <responses.programs>500</responses.programs>
     <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
@@ -791,6 +793,7 @@
         <probe.kills.runs>5000</probe.kills.runs>
         <responses.programs>2500</responses.programs>
         <services.count>200</services.count>
+        <sessions.count>5000</sessions.count>
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>
         <long.skip>false</long.skip>

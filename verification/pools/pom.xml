@@ -131,6 +131,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <sessions.count>${sessions.count}</sessions.count>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,0 +1,76 @@
+package dev.concordat.verification.pools.sessions;
+
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The variables that closed connections have left behind. The reference has one session, and so keeps them all. */
+final class Leftovers {
+
+    private final Setup setup;
+    private final Set<Variable> unreset = EnumSet.noneOf(Variable.class);
+
+    /** Why a later connection may find another value than that of the reference. */
+    private final Map<Variable, Difference> inThisCall = new EnumMap<>(Variable.class);
+
+    private final Map<Variable, Difference> inLaterCalls = new EnumMap<>(Variable.class);
+
+    Leftovers(Setup setup) {
+        this.setup = setup;
+        if (setup.stack() == Stack.ASPECT && setup.choice() != null) {
+            unreset.add(setup.choice().variable());
+        }
+    }
+
+    Set<Variable> unreset() {
+        return Set.copyOf(unreset);
+    }
+
+    /** Returns why a connection that has not assigned the variable may read another value, or null. */
+    @Nullable
+    Difference differenceOf(Variable variable) {
+        return inThisCall.get(variable);
+    }
+
+    void onClose(ConnectionModel connection) {
+        connection.assignedLocally.forEach(
+                variable -> onSetInBranch(variable, Difference.LOCAL_SETTING_OUTLIVES_TRANSACTION));
+        connection.assignedInTransaction.forEach(
+                variable -> onSetInBranch(variable, Difference.SETTING_STAYS_IN_BRANCH));
+        connection.assignments.forEach((variable, step) -> {
+            if (!connection.hasOtherWork) {
+                onSetAlone(variable, step);
+            } else if (connection.changed().contains(variable) || unreset.contains(variable)) {
+                unreset.add(variable);
+                inThisCall.put(variable, Difference.SETTING_STAYS_WITH_CONNECTION);
+                inLaterCalls.put(variable, Difference.SETTING_STAYS_WITH_CONNECTION);
+            }
+        });
+    }
+
+    private void onSetInBranch(Variable variable, Difference difference) {
+        inThisCall.put(variable, difference);
+        if (!setup.isPostgres() || !setup.resetsBetweenCalls() || variable != Variable.NOTE) {
+            inLaterCalls.put(variable, difference);
+        }
+    }
+
+    private void onSetAlone(Variable variable, Step step) {
+        unreset.add(variable);
+        inThisCall.remove(variable);
+        boolean reachesLaterCalls = setup.isPostgres()
+                && !setup.resetsBetweenCalls()
+                && step.action() == Action.SET_CONFIG
+                && variable != Variable.SCHEMA;
+        if (!reachesLaterCalls) {
+            inLaterCalls.put(variable, Difference.SETTING_ENDS_WITH_CALL);
+        }
+    }
+
+    void onEndOfCall() {
+        inThisCall.clear();
+        inThisCall.putAll(inLaterCalls);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.concordat.verification.pools.sessions;
+
+import dev.concordat.verification.pools.Server;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a program runs.
+ *
+ * @param choice how the stack chooses the first tenant; null for a bare pool
+ */
+record Setup(Service service, Stack stack, @Nullable Step choice) {
+
+    /** The settings of a service. {@code declares} is whether {@link Variable#TENANT} is in its session settings. */
+    record Service(Server server, String defaults, boolean declares) {}
+
+    boolean isPostgres() {
+        return service.server() == Server.POSTGRESQL;
+    }
+
+    boolean resetsBetweenCalls() {
+        return !service.defaults().equals("2027");
+    }
+
+    boolean chooses(Variable variable) {
+        return choice != null && choice.variable() == variable;
+    }
+
+    /** Whether the step is the one of {@code setSchema} and {@code setCatalog} that the driver does not ignore. */
+    boolean isSchemaSetter(Step step) {
+        return step.action() == (isPostgres() ? Action.SET_SCHEMA : Action.SET_CATALOG);
+    }
+}
