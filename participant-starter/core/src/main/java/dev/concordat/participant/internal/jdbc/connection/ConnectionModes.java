@@ -63,6 +63,13 @@ final class ConnectionModes {
         guard.setReadOnly(on, unwrapped);
     }
 
+    /** Returns the mode that the application has chosen. A held connection is writable, because later work may write. */
+    boolean isReadOnly() throws SQLException {
+        return guard.attachment() instanceof Attachment.Held
+                ? readOnlyRequested
+                : guard.connection().isReadOnly();
+    }
+
     boolean isDeclaredReadOnly() throws SQLException {
         return guard.isLazy() ? readOnlyRequested : guard.driver().isReadOnly(guard.connection());
     }

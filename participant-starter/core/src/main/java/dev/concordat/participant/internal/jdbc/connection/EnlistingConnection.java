@@ -160,6 +160,11 @@ public final class EnlistingConnection extends InterceptingConnection implements
     }
 
     @Override
+    public boolean isReadOnly() throws SQLException {
+        return target.modes().isReadOnly();
+    }
+
+    @Override
     public void setReadOnly(boolean enabled) throws SQLException {
         transaction.snapshot().endImplicit();
         target.modes().setReadOnly(enabled, target.use().isUnwrapped());
