@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,8 +148,7 @@ class RunningServicesIT {
 
         invoke(orders.getBean("orders"), "pay", 1L);
 
-        assertThat(jdbc(stock).queryForObject("select last_value from prepares", Integer.class))
-                .isEqualTo(2);
+        assertThat(prepares()).isEqualTo(2);
         assertThat(paid(orders)).containsExactly(1L);
         assertThat(available(stock, "item")).isEqualTo(9);
     }
@@ -237,10 +237,16 @@ class RunningServicesIT {
                   for each row execute function fail_once()""".formatted(sqlState));
     }
 
+    private int prepares() {
+        return Objects.requireNonNull(jdbc(stock).queryForObject("select nextval('prepares') - 1", Integer.class));
+    }
+
     private void assertAborts(String bean) {
         assertThatThrownBy(() -> invoke(orders.getBean(bean), "pay", 1L))
-                .isInstanceOf(GlobalTransactionAbortedException.class)
-                .hasMessageContaining("the first prepare fails");
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason()).isEqualTo("vote-refused"));
+        assertThat(prepares()).isEqualTo(1);
         assertThat(paid(orders)).isEmpty();
         assertThat(available(stock, "item")).isEqualTo(10);
     }
