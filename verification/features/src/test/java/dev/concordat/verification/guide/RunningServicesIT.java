@@ -243,9 +243,8 @@ class RunningServicesIT {
 
     private void assertAborts(String bean) {
         assertThatThrownBy(() -> invoke(orders.getBean(bean), "pay", 1L))
-                .isInstanceOfSatisfying(
-                        GlobalTransactionAbortedException.class,
-                        aborted -> assertThat(aborted.reason()).isEqualTo("vote-refused"));
+                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
+                        .isEqualTo("vote-refused"));
         assertThat(prepares()).isEqualTo(1);
         assertThat(paid(orders)).isEmpty();
         assertThat(available(stock, "item")).isEqualTo(10);
