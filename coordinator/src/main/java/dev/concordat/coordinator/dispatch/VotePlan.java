@@ -56,6 +56,10 @@ final class VotePlan {
     private final InstanceSelector instanceSelector;
     private final long unreachableAfterNanos;
     private long requestedAt;
+
+    /** Whether the last call went to an instance whose lease had expired. */
+    private boolean lacksLease;
+
     private long backOffNanos = INITIAL_BACKOFF.toNanos();
     private long pauseNanos;
     private int consecutiveFailures;
@@ -107,6 +111,10 @@ final class VotePlan {
             }
             requestedAt = nanos;
             String baseUrl = instanceSelector.next(state, now);
+            lacksLease = baseUrl == null;
+            if (lacksLease) {
+                baseUrl = channelOfHolder(state);
+            }
             if (baseUrl == null) {
                 recordSkipped(
                         callTarget.instance() == null ? "no instance is registered" : "it has no lease", state, nanos);
@@ -119,13 +127,26 @@ final class VotePlan {
     }
 
     /**
+     * Returns the channel of the specific instance, if it polls. Leases also expire while the coordinators are down, and the
+     * channel shows whether the instance is still there.
+     */
+    private @Nullable String channelOfHolder(CoordinatorState state) {
+        Instance holder = holder(state);
+        return holder == null || holder.channel() == null ? null : holder.address();
+    }
+
+    private @Nullable Instance holder(CoordinatorState state) {
+        return callTarget.instance() == null
+                ? null
+                : state.directory().find(callTarget.participant(), callTarget.instance());
+    }
+
+    /**
      * Returns a call's timeout. An unresponsive instance is unreachable once its lease expires, even if the round has
      * time left.
      */
     private Duration callTimeout(CoordinatorState state, long remainingNanos) {
-        Instance instance = callTarget.instance() == null
-                ? null
-                : state.directory().find(callTarget.participant(), callTarget.instance());
+        Instance instance = holder(state);
         if (instance == null) {
             return Duration.ofNanos(remainingNanos);
         }
@@ -165,6 +186,8 @@ final class VotePlan {
             voted = collectVotes(responded);
         } else if (result instanceof CallResult.NotReached notReached) {
             recordUnreachable(notReached.reason(), nanos);
+        } else if (lacksLease && result instanceof CallResult.NoResponse && instanceSelector.next(state, now) == null) {
+            recordUnreachable("it has no lease", nanos);
         }
         scheduleBackOff(!(result instanceof CallResult.Responded), state, nanos);
         return voted;

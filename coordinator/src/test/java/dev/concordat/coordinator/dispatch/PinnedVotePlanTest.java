@@ -3,6 +3,7 @@ package dev.concordat.coordinator.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.dispatch.VotePlan.Step;
+import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
@@ -120,5 +121,46 @@ class PinnedVotePlanTest {
         assertThat(next(plan))
                 .isEqualTo(
                         new Step.Unreachable(new VoteEvent.Unreachable(unregistered, "instance 9: it has no lease")));
+    }
+
+    private void registerPolling() {
+        core.apply(new Command.Register(ONE.participant(), "1", "", LEASE, "one", List.of()));
+    }
+
+    private Step.Post postAfterTheLeaseExpired(VotePlan plan) {
+        registerPolling();
+        advanceLogTime(LEASE.plusSeconds(5));
+        return post(plan);
+    }
+
+    @Test
+    void pollingInstanceIsCalledAlthoughItsLeaseExpired() {
+        Step.Post post = postAfterTheLeaseExpired(of(ONE));
+
+        assertThat(post.baseUrl()).isEqualTo("poll:bank/one");
+        assertThat(post.callTimeout()).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void instanceWithoutALeaseIsUnreachableAfterOneCallWithoutAResponse() {
+        VotePlan plan = of(ONE);
+        Step.Post post = postAfterTheLeaseExpired(plan);
+        nanos += post.callTimeout().toNanos();
+        plan.onCallCompleted(post, new CallResult.NoResponse("late"), core.applied(), nanos, core.now);
+
+        assertThat(next(plan))
+                .isEqualTo(new Step.Unreachable(new VoteEvent.Unreachable(ONE, "instance 1: it has no lease")));
+    }
+
+    @Test
+    void instanceThatRenewsItsLeaseDuringTheCallIsCalledAgain() {
+        VotePlan plan = of(ONE);
+        Step.Post post = postAfterTheLeaseExpired(plan);
+        registerPolling();
+        nanos += post.callTimeout().toNanos();
+        plan.onCallCompleted(post, new CallResult.NoResponse("late"), core.applied(), nanos, core.now);
+
+        assertThat(next(plan)).isInstanceOf(Step.Sleep.class);
+        assertThat(post(plan).callTimeout()).isEqualTo(LEASE);
     }
 }

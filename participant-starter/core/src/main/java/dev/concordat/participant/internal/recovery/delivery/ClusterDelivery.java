@@ -41,6 +41,9 @@ final class ClusterDelivery {
     private static final Duration BUDGET = Duration.ofSeconds(1);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+    /** Shorter than the half second for which a voting round waits for an instance without a lease. */
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+
     private final Settings settings;
     private final Lease lease;
     private final @Nullable SnapshotOrders snapshots;
@@ -48,7 +51,7 @@ final class ClusterDelivery {
     private final OrderPoller poller;
     private final CallbackMonitor monitor;
     private final ShutdownDrain drain;
-    private final BackgroundWork work = new BackgroundWork(2);
+    private final BackgroundWork work = new BackgroundWork(3);
     private final CountDownLatch firstRenewal = new CountDownLatch(1);
 
     /** The kind of the last successful registration. A failed renewal ends neither the lease nor the polls. */
@@ -110,6 +113,7 @@ final class ClusterDelivery {
     /** Registers this instance in the background, and keeps renewing its lease. */
     void start() {
         work.repeat("renew the lease", settings.leaseInterval(), this::renew);
+        work.repeat("renew the lease after an outage", RETRY_INTERVAL, this::renewAfterOutage);
         work.repeat("check the callbacks", CHECK_INTERVAL, this::checkCallbacks);
     }
 
@@ -124,6 +128,14 @@ final class ClusterDelivery {
     void renewForBranch() {
         lease.renewIfStale();
         applyLeaseStatus();
+    }
+
+    /** The lease may have expired during the outage, and commits that waited for the coordinators need it first. */
+    private void renewAfterOutage() {
+        Lease.Status status = lease.status();
+        if (status.kind() == Kind.UNREACHABLE && status.problem() != null) {
+            renewForBranch();
+        }
     }
 
     private void renew() {
