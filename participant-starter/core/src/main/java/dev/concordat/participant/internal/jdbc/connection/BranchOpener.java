@@ -73,6 +73,7 @@ final class BranchOpener {
         if (refusal != null) {
             throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
         }
+        location.held().requireNotAborted(scope);
         enlistment.undecidedWork().warnIfPrepared(scope, location.database());
         enlistment.undecidedWork().refuseIfHeldTwice(scope, location);
         return location;

@@ -48,6 +48,7 @@ public final class HeldTransactions implements AutoCloseable {
     private static final int MAX_CACHED = 10_000;
     private static final Duration RETENTION = Duration.ofHours(1);
     private static final LocalWork NOT_BEGUN = new LocalWork("", true);
+    private static final String ABORTED = "it is aborted";
     private static final Duration NEVER = Duration.ofDays(10_000);
 
     private final String instance;
@@ -62,6 +63,8 @@ public final class HeldTransactions implements AutoCloseable {
     private final ExpiringCache<BranchKey, CastVote> votes =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final ExpiringCache<TransactionId, HeldState.Ended> endReasons =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final ExpiringCache<BranchKey, Boolean> abortedCalls =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final Map<HeldTransaction, Place> places = new ConcurrentHashMap<>();
     private final Set<BranchKey> stopped = ConcurrentHashMap.newKeySet();
@@ -96,12 +99,28 @@ public final class HeldTransactions implements AutoCloseable {
     /** See {@link HeldAdmission#tryEnter}. The caller keeps the place while it calls {@link #begin}. */
     public Optional<Place> tryTakePlace(BranchScope scope) {
         requireNotEnded(scope.transaction());
+        requireNotAborted(scope);
         return admission.tryEnter(scope);
     }
 
     /** See {@link HeldAdmission#enter}. A transaction that has ended here does not wait, because {@link #begin} refuses it. */
     public Place awaitPlace(BranchScope scope, boolean keepsConnection) {
-        return hasEnded(scope.transaction()) ? Place.NONE : admission.enter(scope, keepsConnection);
+        return hasEnded(scope.transaction()) || isAborted(scope) ? Place.NONE : admission.enter(scope, keepsConnection);
+    }
+
+    /** Refuses a call whose abort order has overtaken it. No further order would end its branch, only an inquiry. */
+    public void requireNotAborted(BranchScope scope) {
+        if (isAborted(scope)) {
+            throw new BranchRefusedException(scope.transaction(), ABORTED);
+        }
+    }
+
+    private boolean isAborted(BranchScope scope) {
+        return scope.branches()
+                .ownBranch()
+                .map(scope::key)
+                .flatMap(abortedCalls::get)
+                .isPresent();
     }
 
     /** Whether a held transaction of this global one has ended here, so that it cannot begin another. */
@@ -387,6 +406,21 @@ public final class HeldTransactions implements AutoCloseable {
     /** Rolls back the branch if it is still held open, which is the only option after the decision. */
     public void abortIfHeld(BranchKey key, String reason) {
         find(key).ifPresent(held -> held.abort(reason));
+    }
+
+    /**
+     * Records an abort order. That of a lost call names only the call, so the held branches whose ids extend it, as with a
+     * database's tag, are rolled back too.
+     */
+    public void onAbortOrder(BranchKey key) {
+        // Under the lock, so that create either sees the order or has made its branch visible.
+        synchronized (this) {
+            abortedCalls.put(key, true);
+        }
+        branchesOf(key.transaction()).stream()
+                .filter(held ->
+                        held.key().branch().value().startsWith(key.branch().value() + "."))
+                .forEach(held -> held.abort(ABORTED));
     }
 
     /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */

@@ -151,6 +151,7 @@ public final class JdbcResource implements DefaultResource {
     @Override
     public RollbackOutcome rollback(BranchKey key) {
         // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
+        held.onAbortOrder(key);
         held.abortIfHeld(key, "it is aborted");
         return executeRollback(key, new PhaseTwoPlan<>(OrderType.ABORT, cachedGid(key)));
     }

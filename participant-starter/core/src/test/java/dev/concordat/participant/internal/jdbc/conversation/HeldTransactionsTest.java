@@ -145,6 +145,31 @@ class HeldTransactionsTest {
     }
 
     @Test
+    void callWhoseAbortHasArrivedBeginsNothingAndDoesNotWait() throws SQLException {
+        keep(ConversationFixture.initiator(OTHER, LONG));
+        fixture.sent.clear();
+        BranchScope late = ConversationFixture.call("1");
+
+        held.onAbortOrder(new BranchKey(ConversationFixture.ID, new BranchId("1")));
+
+        assertThat(held.awaitPlace(late, false)).isSameAs(HeldAdmission.Place.NONE);
+        assertThatThrownBy(() -> fixture.begin(late)).hasMessageContaining("it is aborted");
+        assertThat(fixture.sent).isEmpty();
+    }
+
+    @Test
+    void abortOfACallEndsOnlyTheBranchesThatExtendItsId() throws SQLException {
+        held.onAbortOrder(new BranchKey(ConversationFixture.ID, new BranchId("2")));
+        keep(ConversationFixture.call("12.3"));
+        held.onAbortOrder(new BranchKey(ConversationFixture.ID, new BranchId("1")));
+        assertThat(held.holds(ConversationFixture.ID)).isTrue();
+
+        held.onAbortOrder(new BranchKey(ConversationFixture.ID, new BranchId("12")));
+
+        assertThat(held.holds(ConversationFixture.ID)).isFalse();
+    }
+
+    @Test
     void decisionBeforeTheVoteRollsBack() throws SQLException {
         BranchKey key = keep(ConversationFixture.call("1"));
         held.abortIfHeld(new BranchKey(ConversationFixture.ID, new BranchId("7")), "not this one");
