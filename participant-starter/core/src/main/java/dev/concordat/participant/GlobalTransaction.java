@@ -23,7 +23,7 @@ public interface GlobalTransaction {
      * Marks the transaction so that it can only abort. The initiator gets a {@link GlobalTransactionAbortedException}
      * when it tries to commit.
      *
-     * @param reason a human-readable explanation, which is sent to the coordinators
+     * @param reason a human-readable explanation, which is logged and stored by the coordinators; keep personal data out
      */
     void setRollbackOnly(String reason);
 

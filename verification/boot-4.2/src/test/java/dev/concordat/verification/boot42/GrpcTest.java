@@ -214,6 +214,24 @@ class GrpcTest {
         assertThat(items()).containsExactly("kept");
     }
 
+    @Test
+    void handlerLogsWithTheIdAndAnAbortNamesTheFailedCall(CapturedOutput output) {
+        assertThatThrownBy(() -> commit(() -> {
+                    assertThat(call(channel, "logged-id"))
+                            .isEqualTo(GlobalTransactionContext.current()
+                                    .orElseThrow()
+                                    .id()
+                                    .value());
+                    call(channel, "error");
+                }))
+                .hasMessageStartingWith("NOT_FOUND");
+
+        assertThat(call(channel, "logged-id")).isEqualTo("null");
+        assertThat(output)
+                .containsPattern(
+                        "StatusRuntimeException after the gRPC call \\S+/\\w+ to \\S+ failed with status NOT_FOUND");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"plain", "async", "caught"})
     void aHandlerThatBeginsATransactionRespondsAfterItsCommit(String item) {

@@ -14,6 +14,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -108,6 +109,7 @@ class Stock implements BindableService {
                     throw new IllegalStateException("planned");
                 });
             case "unseen" -> new Thread(() -> respond(response, "unseen")).start();
+            case "logged-id" -> respond(response, String.valueOf(MDC.get("globalTransactionId")));
             case "nested" -> respond(response, call(self, "hedged"));
             case "locked" -> {
                 GlobalTransactionContext.lock("shelf");

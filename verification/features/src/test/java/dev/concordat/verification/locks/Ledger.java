@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
@@ -87,6 +88,11 @@ class Ledger {
     public int balance(@PathVariable int id) {
         return Objects.requireNonNull(
                 jdbc.queryForObject("select balance from account where id = ?", Integer.class, id));
+    }
+
+    @GetMapping("/logged-id")
+    public @Nullable String loggedId() {
+        return MDC.get("globalTransactionId");
     }
 
     @PostMapping("/lock/{name}")

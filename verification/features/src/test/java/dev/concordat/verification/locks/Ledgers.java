@@ -112,6 +112,10 @@ final class Ledgers implements AutoCloseable {
                 .body(Integer.class));
     }
 
+    void stop(int service) {
+        services.get(service).close();
+    }
+
     String url(int service) {
         return "http://127.0.0.1:" + services.get(service).getEnvironment().getProperty("local.server.port");
     }

@@ -207,6 +207,27 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    void providerLogsWithTheIdAndAnAbortNamesTheFailedCall(String protocol, CapturedOutput output) {
+        Stock remote = shop.refer(stock.url(protocol));
+
+        assertThatThrownBy(() -> commit(DEFAULTS, () -> {
+                    assertThat(remote.add("logged-id"))
+                            .isEqualTo(GlobalTransactionContext.current()
+                                    .orElseThrow()
+                                    .id()
+                                    .value());
+                    remote.add("thrown");
+                }))
+                .hasMessageContaining("planned");
+
+        assertThat(remote.add("logged-id")).isEqualTo("null");
+        assertThat(output)
+                .contains("after the Dubbo call " + Stock.class.getName()
+                        + "/add to stock failed with java.lang.IllegalStateException");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
     void anUndoneCallThatAFilterTurnsIntoAResultAborts(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
 

@@ -9,6 +9,7 @@ import org.apache.dubbo.common.stream.StreamObserver;
 import org.apache.dubbo.config.annotation.DubboService;
 import org.apache.dubbo.rpc.AsyncContext;
 import org.apache.dubbo.rpc.RpcContext;
+import org.slf4j.MDC;
 import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -45,6 +46,9 @@ public class StockService implements Stock {
                 return local.execute(status -> jdbc.sql("select count(*) from items")
                         .query(String.class)
                         .single());
+            }
+            case "logged-id" -> {
+                return String.valueOf(MDC.get("globalTransactionId"));
             }
             case "context" -> {
                 return GlobalTransactionContext.current().isPresent() + " "

@@ -69,6 +69,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
                 scope().branches().local().recordQuery();
             }
         } else if (result.vote() == Vote.REFUSED) {
+            scope().failures().record(FailureSummary.ofVote(result.failure()));
             rethrow(result.failure());
         } else {
             // The initiator reports an unknown outcome. An exception here would run the after-rollback callbacks.

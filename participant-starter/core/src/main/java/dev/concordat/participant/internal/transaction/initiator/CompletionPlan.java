@@ -56,7 +56,8 @@ public final class CompletionPlan {
     }
 
     private static Step cleanUp(List<BranchRequest> leftOut) {
-        AbortCause cause = new AbortCause("nothing-to-commit", "only failed calls have prepared branches");
+        String text = "only failed calls have prepared branches";
+        AbortCause cause = new AbortCause("nothing-to-commit", text, text);
         return new Step.CleanUp(new CompletionIntent.Abort(cause, leftOut, true));
     }
 

@@ -9,9 +9,12 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
+import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.LogContext;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
+import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
@@ -176,7 +179,10 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             }
             BranchScope scope = chosen == null ? scope() : chosen;
             configure(scope);
-            return scope.completion().run(() -> run(scope, rules, work));
+            // The scope itself is bound only during the work, but the lines of its completion belong to it too.
+            try (BranchScope.Binding logged = LogContext.bind(scope)) {
+                return scope.completion().run(() -> run(scope, rules, work));
+            }
         }
     }
 
@@ -196,6 +202,12 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     }
 
     private void endAfterException(Throwable thrown, BranchScope scope, RollbackRules rules) {
+        if (OnePhaseCommit.of(scope)
+                .flatMap(OnePhaseCommit::result)
+                .filter(result -> result.outcome() == OnePhaseOutcome.ABORTED)
+                .isPresent()) {
+            initiator.logFailedLocalCommit(scope, thrown);
+        }
         Completion.OnFailure next = Completion.of(scope).stream()
                 .map(completion -> completion.onFailure(thrown))
                 .filter(response -> response != Completion.OnFailure.BY_ROLLBACK_RULES)

@@ -7,6 +7,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ public final class Initiator {
     private static final Logger LOG = LoggerFactory.getLogger(Initiator.class);
 
     private static final int MAX_REASON_LENGTH = 500;
+    private static final Pattern CODE = Pattern.compile("[a-z-]+: ");
     private static final CommitReply NO_REPLY = new CommitReply.Unknown("the request failed with an exception");
 
     private final Clusters clusters;
@@ -49,6 +52,7 @@ public final class Initiator {
     private final IncompleteCommits incompleteCommits;
     private final Supplier<OwnBranches> ownBranches;
     private final InitiatorSettings settings;
+    private final AbortLog abortLog = new AbortLog();
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
 
     public Initiator(
@@ -99,7 +103,7 @@ public final class Initiator {
     void complete(BranchScope scope, @Nullable Duration awaitCompletion) {
         scope.tasks().awaitAll();
         if (scope.timeLeft().isZero()) {
-            scope.branches().setRollbackOnly(AbortCode.DEADLINE_PASSED, "it timed out before the commit");
+            markTimedOut(scope);
         }
         scope.extensions().forEach(ScopeExtension::afterWork);
         if (scope.branches().rollbackCause().isEmpty()) {
@@ -108,7 +112,7 @@ public final class Initiator {
                     .local()
                     .recordHeldVote(result.branch(), result.vote(), result.detail(), result.hasCalls()));
         }
-        if (Completion.of(scope).stream().anyMatch(Completion::finishLocally)) {
+        if (finishLocally(scope)) {
             return;
         }
         CompletionIntent intent = scope.branches().sealForCompletion();
@@ -125,6 +129,29 @@ public final class Initiator {
                 scope,
                 firstStep(scope, intent),
                 awaitCompletion == null ? settings.awaitCompletion() : awaitCompletion);
+    }
+
+    private static void markTimedOut(BranchScope scope) {
+        scope.branches()
+                .setRollbackOnly(new AbortCause(
+                        AbortCode.DEADLINE_PASSED,
+                        "it timed out before the commit",
+                        "the transaction exceeded its timeout of "
+                                + scope.timeout().toMillis() + " ms"));
+    }
+
+    private boolean finishLocally(BranchScope scope) {
+        try {
+            return Completion.of(scope).stream().anyMatch(Completion::finishLocally);
+        } catch (GlobalTransactionAbortedException aborted) {
+            abortLog.write(scope, scope.branches().rollbackCause().orElse(new AbortCause(aborted.reason(), "")), null);
+            throw aborted;
+        }
+    }
+
+    /** Logs the abort of a transaction whose one-phase commit has failed inside its method. */
+    void logFailedLocalCommit(BranchScope scope, Throwable thrown) {
+        abortLog.write(scope, new AbortCause(AbortCode.VOTE_REFUSED, "", "its one-phase commit failed"), thrown);
     }
 
     private CompletionPlan.Step firstStep(BranchScope scope, CompletionIntent intent) {
@@ -144,16 +171,17 @@ public final class Initiator {
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */
     void abortAfterFailure(BranchScope scope, Throwable cause) {
-        scope.branches()
-                .setRollbackOnly(
-                        AbortCode.REQUESTED,
-                        "the initiator's work failed: " + cause.getClass().getName());
+        if (scope.timeLeft().isZero()) {
+            markTimedOut(scope);
+        }
+        scope.branches().setRollbackOnly(AbortCode.REQUESTED, scope.failures().describe("the method", cause));
+        abortLog.write(scope, scope.branches().rollbackCause().orElseThrow(), cause);
         scope.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
         CompletionIntent intent = scope.branches().sealForCompletion();
         aborts.addWrongClusterBranches(scope);
         if (CompletionPlan.of(intent) instanceof CompletionPlan.Step.Abort abort) {
             try {
-                if (abort(scope, abort) instanceof CompletionPlan.Step.Unknown unknown) {
+                if (abort(scope, abort, cause) instanceof CompletionPlan.Step.Unknown unknown) {
                     throw new UnknownOutcomeException(scope.transaction(), unknown.detail(), null);
                 }
             } catch (RuntimeException e) {
@@ -173,11 +201,12 @@ public final class Initiator {
             if (step instanceof CompletionPlan.Step.Commit commit) {
                 step = CompletionPlan.afterCommit(commit.branches(), commit(scope, commit.branches(), maxWait));
             } else if (step instanceof CompletionPlan.Step.Abort abort) {
-                step = abort(scope, abort);
+                step = abort(scope, abort, null);
             } else if (step instanceof CompletionPlan.Step.CleanUp cleanUp) {
-                abort(scope, new CompletionPlan.Step.Abort(cleanUp.abort()));
+                abort(scope, new CompletionPlan.Step.Abort(cleanUp.abort()), null);
                 return;
             } else if (step instanceof CompletionPlan.Step.Aborted aborted) {
+                abortLog.write(scope, causeOf(scope, aborted), null);
                 throw new GlobalTransactionAbortedException(id, aborted.reason(), aborted.detail(), null);
             } else if (step instanceof CompletionPlan.Step.Unknown unknown) {
                 throw new UnknownOutcomeException(id, unknown.detail(), null);
@@ -188,6 +217,13 @@ public final class Initiator {
                 throw new IllegalStateException("no such step: " + step);
             }
         }
+    }
+
+    /** Without a cause of its own, the transaction was aborted by a coordinator, whose explanation is then the sentence. */
+    private static AbortCause causeOf(BranchScope scope, CompletionPlan.Step.Aborted aborted) {
+        return scope.branches()
+                .rollbackCause()
+                .orElseGet(() -> new AbortCause(aborted.reason(), "a coordinator aborted it", aborted.detail()));
     }
 
     /**
@@ -275,10 +311,9 @@ public final class Initiator {
         }
     }
 
-    private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step) {
+    private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step, @Nullable Throwable thrown) {
         CompletionIntent.Abort abort = step.abort();
-        String reason =
-                sanitizeReason(abort.cause().reason() + ": " + abort.cause().detail());
+        String reason = recordedReason(scope, abort.cause(), thrown);
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope)
@@ -301,9 +336,12 @@ public final class Initiator {
         aborts.close(settings.abortBudget());
     }
 
-    /** Reduces a text to one line of printable ASCII within the contract's length limit. */
-    private static String sanitizeReason(String text) {
-        String line = text.replaceAll("[^\\x20-\\x7e]", "?");
-        return line.length() <= MAX_REASON_LENGTH ? line : line.substring(0, MAX_REASON_LENGTH);
+    /** A coordinator itself prefixes {@code requested}. It stays only before an application's text that looks like a code. */
+    private static String recordedReason(BranchScope scope, AbortCause cause, @Nullable Throwable thrown) {
+        String sentence = scope.failures().explain(cause, thrown);
+        boolean bare = cause.is(AbortCode.REQUESTED)
+                && !sentence.isBlank()
+                && !CODE.matcher(sentence).lookingAt();
+        return AbortCause.oneLine(bare ? sentence : cause.reason() + ": " + sentence, MAX_REASON_LENGTH);
     }
 }

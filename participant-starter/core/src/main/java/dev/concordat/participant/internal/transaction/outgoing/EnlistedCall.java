@@ -139,7 +139,7 @@ public final class EnlistedCall implements OutgoingCall {
         if (refusals != null && !refusals.isEmpty()) {
             scope.missedWork()
                     .recordRefusal(
-                            callee() + " refused: "
+                            namedCallee() + " refused: "
                                     + AbortHeader.parse(refusals.get(0)).cause(),
                             describe(status));
         }
@@ -315,7 +315,7 @@ public final class EnlistedCall implements OutgoingCall {
                 : calleeSentence().orElse(null);
         scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), where + abort.cause(), summary));
         return new BranchRefusedException(
-                scope.transaction(), "the call to " + CallTarget.of(address) + " failed: " + abort.cause());
+                scope.transaction(), "the call to " + namedCallee() + " failed: " + abort.cause());
     }
 
     @Override
@@ -378,6 +378,12 @@ public final class EnlistedCall implements OutgoingCall {
 
     private void markLost(String detail, String summary) {
         scope.branches().calls().recordLost(branch, calls.participantAt(address), detail, summary);
+    }
+
+    /** Adds the participant that has reported the failure. */
+    private String namedCallee() {
+        CalleeFailure failure = calleeFailure;
+        return failure == null ? callee() : callee() + " (" + failure.participant() + ")";
     }
 
     /** Adds the participant that has responded at this address before. */

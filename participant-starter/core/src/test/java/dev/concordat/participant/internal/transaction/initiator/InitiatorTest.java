@@ -255,7 +255,7 @@ class InitiatorTest {
 
         assertThat(requests()).containsExactly("abort");
         assertThat(coordinator.decisions().get(0).body())
-                .contains("requested: the initiator's work failed: java.lang.IllegalStateException");
+                .contains("\"the method threw java.lang.IllegalStateException\"");
         assertThat(failure.getSuppressed()).isEmpty();
     }
 
@@ -279,7 +279,7 @@ class InitiatorTest {
     @Test
     void abortReasonStaysWithinTheProtocolLimits() {
         BranchScope scope = prepared(Initiators.begin(initiator, OPTIONS));
-        scope.branches().setRollbackOnly(new AbortCause("why", "\u00e4\n" + "x".repeat(1_000)));
+        scope.branches().setRollbackOnly(new AbortCause("why", "", "\u00e4\n" + "x".repeat(1_000)));
 
         assertThatThrownBy(() -> initiator.complete(scope, null)).isInstanceOf(GlobalTransactionAbortedException.class);
 

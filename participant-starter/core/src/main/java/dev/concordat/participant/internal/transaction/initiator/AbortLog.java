@@ -1,0 +1,30 @@
+package dev.concordat.participant.internal.transaction.initiator;
+
+import dev.concordat.participant.internal.support.LogRate;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs one line for each abort, at a limited rate. Users set the level of this logger by its name. Thread-safe. */
+final class AbortLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger("dev.concordat.aborts");
+    private static final int MAX_CAUSE = 1_000;
+
+    private final LogRate rate =
+            new LogRate(count -> LOG.info("More global transactions aborted than were logged, leftOut={}", count));
+
+    /** {@code thrown} is the exception of the initiator's method, if any. */
+    void write(BranchScope scope, AbortCause cause, @Nullable Throwable thrown) {
+        if (LOG.isInfoEnabled() && rate.tryAcquire()) {
+            LOG.info(
+                    "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
+                    scope.transaction(),
+                    scope.begunBy().method(),
+                    cause.reason(),
+                    AbortCause.oneLine(scope.failures().explain(cause, thrown), MAX_CAUSE));
+        }
+    }
+}
