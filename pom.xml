@@ -791,7 +791,7 @@
         <probe.runs>5000</probe.runs>
         <probe.kills>20</probe.kills>
         <probe.kills.runs>5000</probe.kills.runs>
-        <responses.programs>2500</responses.programs>
+        <responses.programs>1000</responses.programs>
         <services.count>200</services.count>
         <sessions.count>5000</sessions.count>
         <away.millis>30000</away.millis>

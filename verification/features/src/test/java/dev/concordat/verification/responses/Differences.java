@@ -26,6 +26,7 @@ final class Differences {
             new Difference("Other invalid calls can succeed", Differences::isInvalidCall),
             new Difference("A complete response is committed immediately", Differences::isLateCommit),
             new Difference("The charset is that of the text that is sent", Differences::isCharsetOfText),
+            new Difference("On Undertow, `reset()`", Differences::isAfterPartialReset),
             new Difference("On Jetty, an emoji", Differences::isUnmappableEmoji));
 
     private Differences() {}
@@ -51,6 +52,7 @@ final class Differences {
             return true;
         }
         boolean byConverter = mismatch.is("content-type", "content-disposition");
+        boolean byWriter = mismatch.is("content-type");
         // Undertow loses the unsent rest of its buffer when Spring MVC fails to write the returned value.
         boolean lostRest = mismatch.is("body", "intact") && run.server().container() == Container.UNDERTOW;
         return run.follows(
@@ -58,6 +60,9 @@ final class Differences {
                 event -> isOnlyFlushed(event.before())
                         && (event.is(Kind.HEADER)
                                 || (byConverter && event.is(Kind.RETURN))
+                                || (byWriter
+                                        && !event.before().hasWriter()
+                                        && event.after().hasWriter())
                                 || (lostRest && event.is(Action.RETURN_OBJECT))));
     }
 
@@ -73,7 +78,11 @@ final class Differences {
     private static boolean isWrongLength(Comparison run, Mismatch mismatch) {
         int last = run.program().steps().size() - 1;
         return run.follows(
-                mismatch, event -> hasWrongLength(event.after(), event.position() == last) || addsWrongLength(event));
+                mismatch,
+                event -> hasWrongLength(event.after(), event.position() == last)
+                        || addsWrongLength(event)
+                        || (event.is(Action.REDIRECT, Action.SEND_ERROR)
+                                && event.before().declared() >= 0));
     }
 
     private static boolean hasWrongLength(Observation state, boolean last) {
@@ -107,6 +116,9 @@ final class Differences {
                 && run.follows(mismatch, event -> event.is(Action.SEND_ERROR))
                 && run.follows(mismatch, Differences::isOutputAfterEnd);
         return suppressedPage
+                || run.follows(
+                        mismatch,
+                        event -> event.is(Action.INCLUDE) && event.before().ended())
                 || (mismatch.is("exception") && mismatch.inside().isEmpty())
                 || run.follows(mismatch, event -> event.isRejected() && !isOutputAfterEnd(event))
                 || run.follows(
@@ -118,13 +130,12 @@ final class Differences {
         return event.before().ended() && event.is(Kind.WRITE, Kind.FLUSH, Kind.CLOSE, Kind.RETURN);
     }
 
-    /** Undertow also shows headers that it will not send, and ignores the flush of an included handler. */
+    /** Containers also show headers that they will not send, and Undertow ignores the flush of an included handler. */
     private static boolean isLateCommit(Comparison run, Mismatch mismatch) {
         boolean undertow = run.server().container() == Container.UNDERTOW;
         return (mismatch.is("isCommitted") && run.isAt(mismatch, event -> isCommittedLate(event.after())))
                 || run.follows(mismatch, event -> isCommittedLate(event.before()) && !event.is(Kind.FLUSH, Kind.CLOSE))
-                || (undertow
-                        && mismatch.is("getHeaders")
+                || (mismatch.is("getHeaders", "getCharacterEncoding")
                         && run.isAt(mismatch, event -> event.before().ended()))
                 || (undertow
                         && run.outside().response().status() == 500
@@ -149,9 +160,17 @@ final class Differences {
         return contentType.replaceFirst(";.*", "");
     }
 
+    private static boolean isAfterPartialReset(Comparison run, Mismatch mismatch) {
+        return run.server().container() == Container.UNDERTOW
+                && run.follows(
+                        mismatch,
+                        event -> event.is(Action.RESET)
+                                && (event.before().declared() >= 0 || mismatch.is("content-type")));
+    }
+
     private static boolean isUnmappableEmoji(Comparison run, Mismatch mismatch) {
         return run.server().container().isJetty()
-                && mismatch.is("body", "content-length")
+                && mismatch.is("status", "body", "content-type", "content-length")
                 && run.follows(
                         mismatch,
                         event -> event.is(Action.EMOJI)

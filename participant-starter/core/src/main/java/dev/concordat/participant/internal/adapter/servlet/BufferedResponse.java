@@ -93,6 +93,10 @@ final class BufferedResponse extends HttpServletResponseWrapper {
         released = true;
     }
 
+    boolean isReleased() {
+        return released;
+    }
+
     /** Discards the body and its declared length. */
     void discard() {
         body.clear();

@@ -46,8 +46,9 @@ final class GuardedResponse extends HttpServletResponseWrapper {
         ended = false;
     }
 
+    /** Once the container has the error, it decides: Jetty still sends a header that is set after {@code sendError}. */
     private boolean acceptsHeaders() {
-        return !buffer.isComplete() && !isIncluding();
+        return buffer.isReleased() || (!buffer.isComplete() && !isIncluding());
     }
 
     @Override
