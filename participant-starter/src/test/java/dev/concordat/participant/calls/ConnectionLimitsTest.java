@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import dev.concordat.participant.propagation.HttpComponentsPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.participant.testapp.TestDefaults;
@@ -36,25 +37,36 @@ import java.util.stream.Stream;
 import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
 import org.apache.hc.core5.util.Timeout;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.netty.http.client.HttpClient;
+import reactor.netty.resources.ConnectionProvider;
 
 /** Tests how many calls the clients from Spring Boot's builders send concurrently, inside and outside of transactions. */
+@ExtendWith(OutputCaptureExtension.class)
 class ConnectionLimitsTest {
 
     /** More than the default limits of Apache's and Jetty's clients. */
     private static final int MANY = 70;
+
+    private static final String WARNING = "did not get past other calls";
 
     /** Fails a call that finds no free connection. */
     private static final HttpComponentsClientHttpRequestFactoryBuilder IMPATIENT =
@@ -136,6 +148,54 @@ class ConnectionLimitsTest {
         inTransaction(() -> client.accept("/read"));
     }
 
+    @Test
+    void chosenLimitStaysAndCausesOneWarningWhenItBlocksATransaction(CapturedOutput output) {
+        Consumer<String> client = build(
+                IMPATIENT.withConnectionManagerCustomizer(pool -> pool.setMaxConnPerRoute(6)), HttpRedirects.FOLLOW);
+
+        assertBlockedBy(6, client);
+
+        assertThat(output.getAll()).containsOnlyOnce(WARNING).contains("setMaxConnPerRoute(1000)", "callsAhead=6");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RestClient", "WebClient", "Apache"})
+    void applicationsOwnClientCausesOneWarningWhenItBlocksATransaction(String kind, CapturedOutput output) {
+        assertBlockedBy(
+                5,
+                switch (kind) {
+                    case "RestClient" -> restClient(IMPATIENT.build());
+                    case "WebClient" ->
+                        webClient(ClientHttpConnectorBuilder.reactor()
+                                .withHttpClientFactory(() -> HttpClient.create(ConnectionProvider.builder("five")
+                                        .maxConnections(5)
+                                        .pendingAcquireTimeout(Duration.ofMillis(600))
+                                        .build()))
+                                .build());
+                    default -> apacheClient();
+                });
+
+        await().untilAsserted(() -> assertThat(output.getAll()).containsOnlyOnce(WARNING));
+    }
+
+    private Consumer<String> apacheClient() {
+        ClientHttpRequestFactory factory = IMPATIENT
+                .withHttpClientCustomizer(new HttpComponentsPropagation(calls)::addTo)
+                .build();
+        clients.add(factory);
+        return path -> new RestTemplate(factory).postForLocation(url + path, null);
+    }
+
+    private void assertBlockedBy(int limit, Consumer<String> client) {
+        inTransaction(() -> {
+            client.accept("/read");
+            occupy(limit, () -> inTransaction(() -> client.accept("/wait")));
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> client.accept("/read")).hasStackTraceContaining("Timeout");
+            }
+        });
+    }
+
     /** Starts calls, and returns when all of them wait in the server. */
     private void occupy(int count, Runnable call) {
         for (int i = 0; i < count; i++) {
@@ -151,8 +211,10 @@ class ConnectionLimitsTest {
         if (builder instanceof ClientHttpRequestFactoryBuilder<?> factories) {
             return restClient(new NonRedirectingFactoryBuilder(factories).build(settings));
         }
-        ClientHttpConnector connector =
-                new NonRedirectingConnectorBuilder((ClientHttpConnectorBuilder<?>) builder).build(settings);
+        return webClient(new NonRedirectingConnectorBuilder((ClientHttpConnectorBuilder<?>) builder).build(settings));
+    }
+
+    private Consumer<String> webClient(ClientHttpConnector connector) {
         clients.add(connector);
         WebClient client = WebClient.builder()
                 .clientConnector(connector)

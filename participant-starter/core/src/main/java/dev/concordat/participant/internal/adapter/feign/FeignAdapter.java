@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
 import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
+import dev.concordat.participant.internal.transaction.outgoing.QueuedCalls;
 import dev.concordat.participant.internal.transaction.outgoing.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import feign.AsyncClient;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the calls of Feign's clients, and observes how their responses are decoded. Thread-safe. */
@@ -57,8 +59,16 @@ public final class FeignAdapter {
             whole.add(call);
             String header = call.header();
             KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header);
-            return client.execute(withHeader(request, call, header), options, context)
-                    .whenComplete((response, thrown) -> sending.close())
+            CompletableFuture<Response> sent = client.execute(withHeader(request, call, header), options, context);
+            QueuedCalls.Watch queue = calls.queuedCalls().watch(call, CallTarget.parse(request.url()));
+            return sent.whenComplete((response, thrown) -> {
+                        sending.close();
+                        if (response == null) {
+                            queue.onNoResponse();
+                        } else {
+                            queue.onResponse(response.status());
+                        }
+                    })
                     .thenApply(response -> watch(whole, record(call, request, response)))
                     .whenComplete((response, thrown) -> {
                         if (thrown != null) {
@@ -143,14 +153,17 @@ public final class FeignAdapter {
             throws IOException {
         call.markBlocking(request.httpMethod().name());
         String header = honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header();
+        QueuedCalls.Watch queue = calls.queuedCalls().watch(call, CallTarget.parse(request.url()));
         Response response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
             response = client.execute(
                     withHeader(request, call, header), call.handlesRedirects() ? withoutRedirects(options) : options);
         } catch (Throwable e) {
+            queue.onNoResponse();
             call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
+        queue.onResponse(response.status());
         return record(call, request, response);
     }
 

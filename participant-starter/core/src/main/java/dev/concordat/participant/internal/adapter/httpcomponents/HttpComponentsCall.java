@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
 import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
+import dev.concordat.participant.internal.transaction.outgoing.QueuedCalls;
 import dev.concordat.participant.internal.transaction.outgoing.Retries;
 import dev.concordat.participant.internal.transaction.outgoing.SnapshotCall;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -33,6 +34,7 @@ final class HttpComponentsCall {
     private final ApplicationCall whole = new ApplicationCall();
     private final Retries<OutgoingCall> retries = new Retries<>();
     private volatile @Nullable BranchScope reading;
+    private volatile QueuedCalls.Watch queue = QueuedCalls.Watch.NONE;
 
     HttpComponentsCall(CallOpener calls) {
         this.calls = calls;
@@ -95,6 +97,7 @@ final class HttpComponentsCall {
                                         existing == null ? null : existing.getValue())));
         opened.ifPresent(call -> {
             whole.add(call);
+            queue = calls.queuedCalls().watch(call, address);
             OutgoingCall.REQUEST_HEADERS.forEach(request::removeHeaders);
             request.setHeader(call.headerName(), call.headerReportingRedirects());
         });
@@ -110,6 +113,7 @@ final class HttpComponentsCall {
     }
 
     void onResponse(OutgoingCall call, HttpRequest request, HttpResponse response) {
+        queue.onResponse(response.getCode());
         retries.onResponse(response.getCode());
         call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
                 .map(NameValuePair::getValue)
@@ -119,6 +123,7 @@ final class HttpComponentsCall {
     }
 
     void onNoResponse(OutgoingCall call, HttpRequest request, Throwable failure) {
+        queue.onNoResponse();
         retries.onNoResponse(call, address(request), failure);
     }
 

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.InnerRequests;
 import dev.concordat.participant.internal.transaction.outgoing.LoadBalancers;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
+import dev.concordat.participant.internal.transaction.outgoing.QueuedCalls;
 import dev.concordat.participant.internal.transaction.outgoing.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
@@ -199,10 +200,12 @@ public final class SpringWebAdapter {
         request.getHeaders().set(call.headerName(), header);
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         RestoredClient restored = RestoredClient.of(request).orElse(null);
+        QueuedCalls.Watch queue = calls.queuedCalls().watch(call, address);
         ClientHttpResponse response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
             response = execution.execute(request, body);
         } catch (Throwable e) {
+            queue.onNoResponse();
             if (restored == null) {
                 call.onNoResponse(e.getClass().getSimpleName());
             } else {
@@ -213,6 +216,7 @@ public final class SpringWebAdapter {
         try {
             HttpHeaders headers = response.getHeaders();
             int status = response.getStatusCode().value();
+            queue.onResponse(status);
             if (restored == null) {
                 call.onResponse(status, name -> PortableHeaders.get(headers, name));
             } else {
@@ -220,6 +224,7 @@ public final class SpringWebAdapter {
             }
             return response;
         } catch (Throwable e) {
+            queue.onNoResponse();
             call.onNoResponse(e.getClass().getSimpleName());
             response.close();
             throw e;

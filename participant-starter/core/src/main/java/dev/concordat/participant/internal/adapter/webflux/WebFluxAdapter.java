@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.InnerRequests;
 import dev.concordat.participant.internal.transaction.outgoing.LoadBalancers;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
+import dev.concordat.participant.internal.transaction.outgoing.QueuedCalls;
 import dev.concordat.participant.internal.transaction.outgoing.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.util.ArrayList;
@@ -217,16 +218,22 @@ public final class WebFluxAdapter {
                 })
                 .build();
         KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header);
+        QueuedCalls.Watch queue = calls.queuedCalls().watch(call, request.url());
         Mono<ClientResponse> exchange;
         try {
             exchange = next.exchange(sent);
         } catch (Throwable e) {
             sending.cancel();
+            queue.onNoResponse();
             call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
         return exchange.doOnSuccess(response -> sending.close())
-                .doFinally(signal -> sending.cancel())
+                .doOnNext(response -> queue.onResponse(response.statusCode().value()))
+                .doFinally(signal -> {
+                    sending.cancel();
+                    queue.onNoResponse();
+                })
                 .flatMap(response -> recordResponse(call, response))
                 .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
                 .doOnCancel(() -> call.onNoResponse("the call was canceled"));

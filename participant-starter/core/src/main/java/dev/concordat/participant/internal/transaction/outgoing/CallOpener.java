@@ -44,6 +44,7 @@ public final class CallOpener {
     private final ExpiringCache<String, ParticipantName> participants;
     private final WarnOnce warned;
     private final KnownServers servers;
+    private final QueuedCalls queuedCalls;
     private volatile StrictMode strictMode = StrictMode.OFF;
     private volatile ContextlessWork contextless = ContextlessWork.lenient();
     private volatile KnownHeaders knownHeaders = new KnownHeaders();
@@ -61,6 +62,7 @@ public final class CallOpener {
         this.participants = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
         this.warned = new WarnOnce(nanoClock);
         this.servers = new KnownServers(MAX_CACHED, CACHE_TTL, nanoClock);
+        this.queuedCalls = new QueuedCalls(nanoClock);
         for (String entry : hosts.invalidEntries()) {
             LOG.warn(
                     "A host entry is invalid and matches nothing. Write host, host:port, *.suffix or a URL; address"
@@ -316,6 +318,10 @@ public final class CallOpener {
 
     public KnownServers servers() {
         return servers;
+    }
+
+    public QueuedCalls queuedCalls() {
+        return queuedCalls;
     }
 
     public boolean acceptsStubs() {
