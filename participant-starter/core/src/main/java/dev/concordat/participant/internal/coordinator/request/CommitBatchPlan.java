@@ -6,7 +6,7 @@ import dev.concordat.protocol.ProblemType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -111,7 +111,7 @@ public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
         }
         int remainingBytes = Limits.MAX_BODY_BYTES;
         int remainingOriginBytes = MAX_ORIGIN_BYTES;
-        Set<String> origins = new HashSet<>();
+        Set<String> origins = new LinkedHashSet<>();
         while (!waiting.isEmpty() && batch.size() < (batching ? Limits.MAX_COMMITS : 1)) {
             remainingBytes -= waiting.element().length() + OVERHEAD_BYTES;
             String origin = waiting.element().origin();
