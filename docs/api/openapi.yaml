@@ -409,6 +409,34 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/heartbeats:
+    post:
+      tags:
+      - Transactions
+      summary: "Send heartbeats, and report the transactions that an instance holds"
+      description: "Send it to every node twice a second while there are transactions\
+        \ older than a second. The leader aborts a transaction that holds something\
+        \ and has had no heartbeat for its timeout. Roles: client, participant, operator."
+      operationId: reportHeartbeats
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/HeartbeatReport"
+        required: true
+      responses:
+        "200":
+          description: the reported transactions that were aborted for silence
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SilentAborts"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/history:
     get:
       tags:
@@ -2367,6 +2395,26 @@ components:
       required:
       - branches
       - transaction
+    HeartbeatReport:
+      type: object
+      examples:
+      - running:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          timeout: PT5S
+          nodes: 3
+        held: []
+      properties:
+        running:
+          type: array
+          items:
+            $ref: "#/components/schemas/ReportedTransaction"
+        held:
+          type: array
+          items:
+            $ref: "#/components/schemas/ReportedTransaction"
+      required:
+      - held
+      - running
     HistoryPage:
       type: object
       examples:
@@ -3072,6 +3120,29 @@ components:
           type: boolean
       required:
       - needed
+    ReportedTransaction:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        timeout: PT5S
+        nodes: 3
+      properties:
+        transaction:
+          type: string
+        timeout:
+          type: string
+          format: duration
+        nodes:
+          type: integer
+          format: int32
+        initiator:
+          type: string
+        name:
+          type: string
+      required:
+      - nodes
+      - timeout
+      - transaction
     ResolveRequest:
       type: object
       examples:
@@ -3208,6 +3279,18 @@ components:
       - standby
       examples:
       - voter
+    SilentAborts:
+      type: object
+      examples:
+      - aborted:
+        - 01KJMJ4M00VXZNTR5PDC2SC1VT
+      properties:
+        aborted:
+          type: array
+          items:
+            type: string
+      required:
+      - aborted
     SnapshotView:
       type: object
       examples:

@@ -192,6 +192,10 @@ export function explainMiscount(transaction) {
 function aborted(transaction) {
   // A summary lacks the detail that distinguishes these two.
   const reason = transaction.summary && transaction.reason === 'vote-refused' ? 'a branch could not commit, or the number of calls was wrong' : REASONS[transaction.reason]
+  if (transaction.reason === 'deadline-passed' && abortDetail(transaction)?.startsWith('initiator-silent: ')) {
+    return quiet('It is aborted, because its initiator stopped sending heartbeats.',
+      'None of its branches took effect. Check whether the initiator was killed, paused or cut off from the coordinators. A frozen initiator still holds its own rows.')
+  }
   return quiet(`It is aborted, because ${reason ?? 'an abort was decided'}.`, transaction.saga
     ? 'Nothing to do here: its steps are cancelled.'
     : 'Nothing to do here: none of its branches took effect. Writes outside them remain, such as those of a service without the starter. An instance that is frozen or unreachable may still hold its locks.')

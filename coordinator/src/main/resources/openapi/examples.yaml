@@ -50,6 +50,7 @@ CommitRequest: {calls: 2}
 DatabaseRef: {id: d1k3xz, name: bank}
 GroupedAnswer: {status: 200, body: {transaction: *transaction, status: committing}}
 GroupedCommit: {branches: [{branch: "1", participant: bank-a, vote: prepared}]}
+HeartbeatReport: {held: []}
 Holder: {transaction: , branch: , participant: }
 LeaseRequest: {channel: , ttl: PT15S}
 LockView: {name: "customer:7", holder: , token: , acquiredAt: , expiresAt: }
@@ -65,6 +66,7 @@ Problem:
   detail: The transaction was aborted because its deadline had passed.
   transaction:
   reason: deadline-passed
+ReportedTransaction: {timeout: PT5S, nodes: 3}
 ResolveRequest: {reason: the entry is in the ledger}
 SagaRequest: {name: , timeout: PT1H}
 TicketView: {name: , locked: false, holders: [bank-a]}

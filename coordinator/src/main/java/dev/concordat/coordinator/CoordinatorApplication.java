@@ -24,6 +24,7 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.deadlock",
             "dev.concordat.coordinator.dispatch",
             "dev.concordat.coordinator.docs",
+            "dev.concordat.coordinator.heartbeat",
             "dev.concordat.coordinator.history",
             "dev.concordat.coordinator.lra",
             "dev.concordat.coordinator.observability",

@@ -45,6 +45,9 @@ public final class FeatureLevels {
     /** The level required to write where a transaction began. */
     public static final int ORIGINS = 11;
 
+    /** The level from which every node relays heartbeats to the leader. */
+    public static final int HEARTBEATS = 11;
+
     private static final int FIRST = 1;
     private static final int HELD_BRANCHES = 2;
     private static final int REACHABILITY = 3;

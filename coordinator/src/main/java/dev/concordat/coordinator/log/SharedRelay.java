@@ -20,6 +20,7 @@ public final class SharedRelay {
         DEADLOCKS("#deadlocks "),
         CUTS("#cuts "),
         UNLISTED("#unlisted "),
+        HEARTBEATS("#heartbeats "),
         /** Must be last. It has no prefix, as in feature level 5. */
         POLLS("");
 

@@ -44,6 +44,10 @@ public enum CoordinatorMetric implements MeterDocumentation {
             "Seconds since the oldest decision that some branch has not acknowledged; 0 if there is none",
             "seconds"),
     DEADLOCKS("concordat.deadlocks", Meter.Type.COUNTER, "Deadlocks that this node has broken as the leader"),
+    SILENT_ABORTS(
+            "concordat.aborts.silent.initiator",
+            Meter.Type.COUNTER,
+            "Transactions that this node has aborted as the leader because their initiator sent no heartbeat"),
     HAZARDS("concordat.branches.hazard", Meter.Type.GAUGE, "Branches that wait for an operator"),
     UNDECIDED(
             "concordat.branches.undecided",

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,7 +31,10 @@ final class AbortCauses {
                         : participant + " could not be reached for its vote" + text.substring(participant.length());
             }
             case PREPARE_TIMEOUT -> orUnnamed(silentParticipants(aborted)) + " gave no usable vote in time";
-            case DEADLINE_PASSED -> "it timed out before the commit";
+            case DEADLINE_PASSED ->
+                text.startsWith(HeartbeatTerms.SILENT_PREFIX)
+                        ? text.substring(HeartbeatTerms.SILENT_PREFIX.length())
+                        : "it timed out before the commit";
             case IN_DOUBT_INQUIRY -> "a participant timed out waiting for the commit";
             case DEADLOCK -> text.isEmpty() ? "deadlock" : "deadlock: " + text;
         };

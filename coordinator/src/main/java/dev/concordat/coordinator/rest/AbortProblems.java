@@ -6,6 +6,7 @@ import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.internal.CallCount;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +82,17 @@ final class AbortProblems {
             case PARTICIPANT_UNREACHABLE ->
                 subject(AbortCauses.unreachableParticipant(aborted)) + " could not be reached for its vote";
             case PREPARE_TIMEOUT -> subject(AbortCauses.silentParticipants(aborted)) + " gave no usable vote in time";
-            case DEADLINE_PASSED -> "Its deadline had passed";
+            case DEADLINE_PASSED -> deadlineOf(aborted);
             case REQUESTED -> "An abort was requested earlier";
             case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit";
             case DEADLOCK -> "It was chosen as the victim of a " + AbortCauses.detailOf(aborted, reason);
         };
+    }
+
+    private static String deadlineOf(GlobalTransaction aborted) {
+        String detail = AbortCauses.detailOf(aborted, AbortReason.DEADLINE_PASSED);
+        int silence = detail.indexOf(HeartbeatTerms.SILENT_PREFIX);
+        return silence < 0 ? "Its deadline had passed" : detail.substring(silence);
     }
 
     /** Includes the cause, by which a client knows whether the work can be retried. A mismatch of receipts keeps its prefix. */

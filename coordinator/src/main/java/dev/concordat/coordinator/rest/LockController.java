@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.rest;
 
+import dev.concordat.coordinator.heartbeat.HeartbeatRelay;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.LockService;
 import dev.concordat.coordinator.runtime.Origins;
@@ -27,6 +28,7 @@ import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.TransactionLocksView;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -61,9 +63,11 @@ final class LockController {
 
     private final LockService locks;
     private final Identifiers identifiers;
+    private final HeartbeatRelay heartbeats;
     private final Origins origins;
 
-    LockController(LockService locks, Identifiers identifiers, Coordinator coordinator) {
+    LockController(LockService locks, Identifiers identifiers, Coordinator coordinator, HeartbeatRelay heartbeats) {
+        this.heartbeats = heartbeats;
         this.origins = coordinator.origins();
         this.locks = locks;
         this.identifiers = identifiers;
@@ -85,6 +89,7 @@ final class LockController {
                         transaction, request.name(), timeout, ownerOf(request, transaction, http))
                 .withOrigin(origins.ifWritable(Requesters.of(http).origin()));
         List<LockName> names = request.names().stream().map(LockName::new).toList();
+        recordHeartbeatTerms(transaction, http);
         Reply reply = locks.acquire(
                 new LockOperation.AcquireForTransaction(begin, names, orZero(request.maxWait())),
                 () -> ClientConnection.isClosed(http));
@@ -98,6 +103,15 @@ final class LockController {
                 transaction.value(),
                 Objects.requireNonNullElse(deadline, views.state().now()).instant(),
                 granted);
+    }
+
+    private void recordHeartbeatTerms(TransactionId transaction, HttpServletRequest http) {
+        String header = http.getHeader(HeartbeatTerms.HEADER);
+        if (header != null) {
+            HeartbeatTerms terms =
+                    Identifiers.parse("the header " + HeartbeatTerms.HEADER, header, HeartbeatTerms::parseHeader);
+            heartbeats.onLockRequest(transaction, terms, principal(http));
+        }
     }
 
     /**

@@ -15,8 +15,10 @@ import com.microsoft.playwright.options.ColorScheme;
 import dev.concordat.coordinator.rest.ConsoleBrowser.View;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.TicketContext;
@@ -480,6 +482,21 @@ class ConsoleTest {
                 "Bearer " + OPERATOR,
                 OriginHeader.NAME,
                 origin);
+    }
+
+    @Test
+    void transactionOfASilentInitiatorShowsWhyItWasAborted() {
+        TransactionId id = node.newId();
+        String text = new HeartbeatTerms(Duration.ofSeconds(5), 1).describeSilence();
+        node.log()
+                .append(List.of(new Command.DecideAbort(id, AbortReason.DEADLINE_PASSED, text, List.of())))
+                .join();
+        try (View view = browser.open(VIEWER, device("desk"))) {
+            view.page().navigate(node.base() + "/console/transactions/" + id);
+
+            assertThat(view.page().locator("main")).containsText("because its initiator stopped sending heartbeats");
+            assertThat(view.page().locator("main")).containsText("no heartbeat for 5 s (concordat.heartbeat-timeout)");
+        }
     }
 
     @Test

@@ -56,6 +56,7 @@ class SecurityMatrixTest {
             Map.entry("undecided", "--v"),
             Map.entry("unlisted", "--v"),
             Map.entry("reportOpen", "cp-"),
+            Map.entry("reportHeartbeats", "cp-"),
             Map.entry("participants", "-pv"),
             Map.entry("poll", "-p-"),
             Map.entry("reportWaits", "-p-"),

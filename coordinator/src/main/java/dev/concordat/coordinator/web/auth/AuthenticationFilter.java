@@ -13,6 +13,7 @@ import dev.concordat.coordinator.web.request.FilterOrder;
 import dev.concordat.protocol.CutResult;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.internal.HeartbeatReport;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -92,11 +93,13 @@ final class AuthenticationFilter extends OncePerRequestFilter {
         if (caller == null) {
             throw Callers.unauthenticated();
         }
-        // Polls and reports finish work that was already admitted: throttling them would keep locks held.
+        // Polls and reports finish work that was already admitted: throttling them would keep locks held,
+        // or abort healthy transactions.
         // Any client of a service can cause ticket checks, so they must not use up the service's limit.
         if (!request.getServletPath().equals(PollRequest.PATH)
                 && !request.getServletPath().equals(CutResult.PATH)
                 && !request.getServletPath().equals(WaitsRequest.PATH)
+                && !request.getServletPath().equals(HeartbeatReport.PATH)
                 && !TICKET_CHECK.matcher(request.getServletPath()).matches()) {
             Callers.checkRateLimit(caller, limit);
         }

@@ -6,6 +6,7 @@ import dev.concordat.protocol.CutResult;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.internal.HeartbeatReport;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -69,6 +70,7 @@ final class BodyLimitFilter extends OncePerRequestFilter {
                         || path.equals(PollRequest.PATH)
                         || path.equals(CutResult.PATH)
                         || path.equals(WaitsRequest.PATH)
+                        || path.equals(HeartbeatReport.PATH)
                         || path.endsWith("/abort")
                 ? Limits.MAX_OUTCOMES_BODY_BYTES
                 : Limits.MAX_BODY_BYTES;

@@ -1,0 +1,102 @@
+package dev.concordat.coordinator.heartbeat;
+
+import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.log.LogStatus;
+import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.Decided;
+import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.transaction.TransactionEvent;
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.HeartbeatReport;
+import dev.concordat.protocol.internal.HeartbeatReport.SilentAborts;
+import dev.concordat.protocol.internal.HeartbeatTerms;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link SilenceRule} while this node is the leader, and writes its aborts. Thread-safe. */
+final class SilenceDetector {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(SilenceDetector.class);
+    private static final String DETAIL_PREFIX =
+            AbortReason.DEADLINE_PASSED.wireName() + ": " + HeartbeatTerms.SILENT_PREFIX;
+
+    private final ReplicatedLog log;
+    private final Proposer proposer;
+    private final SilenceRule rule = new SilenceRule();
+    private final AtomicLong abortCount = new AtomicLong();
+
+    SilenceDetector(ReplicatedLog log, Proposer proposer) {
+        this.log = log;
+        this.proposer = proposer;
+    }
+
+    SilentAborts receive(RelayedReport relayed) {
+        HeartbeatReport report = relayed.report();
+        synchronized (rule) {
+            long now = System.nanoTime();
+            rule.onRelay(relayed.node(), now);
+            rule.onReport(report, relayed.principal(), now);
+        }
+        return new SilentAborts(Stream.concat(report.running().stream(), report.held().stream())
+                .map(HeartbeatReport.ReportedTransaction::transaction)
+                .filter(this::isAbortedForSilence)
+                .distinct()
+                .toList());
+    }
+
+    private boolean isAbortedForSilence(String transaction) {
+        return log.applied().table().find(TransactionId.parse(transaction)) instanceof Decided decided
+                && decided.timeline().events().stream()
+                        .anyMatch(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED
+                                && String.valueOf(event.detail()).startsWith(DETAIL_PREFIX));
+    }
+
+    void check() {
+        dueAborts().forEach(this::submit);
+    }
+
+    private List<Command.DecideAbort> dueAborts() {
+        // An older node would drop the heartbeats that it receives.
+        if (!log.isReadyLeader() || log.applied().nodes().level() < FeatureLevels.HEARTBEATS) {
+            synchronized (rule) {
+                rule.onNotLeader();
+            }
+            return List.of();
+        }
+        LogStatus status = log.status();
+        List<String> members =
+                status.members().stream().map(LogStatus.Member::node).toList();
+        synchronized (rule) {
+            return rule.check(status.term(), members, log.applied(), System.nanoTime());
+        }
+    }
+
+    private void submit(Command.DecideAbort abort) {
+        var unused = proposer.submit(abort).whenComplete((reply, failure) -> {
+            if (reply instanceof Reply.Accepted accepted && accepted.changed()) {
+                abortCount.incrementAndGet();
+                LOGGER.atWarn()
+                        .addKeyValue("transaction", abort.id())
+                        .addKeyValue(
+                                "initiator", accepted.transaction().header().initiator())
+                        .addKeyValue("name", accepted.transaction().header().name())
+                        .log("Aborted a transaction because its initiator sent no heartbeat");
+            } else if (failure != null) {
+                LOGGER.atDebug()
+                        .setCause(failure)
+                        .addKeyValue("transaction", abort.id())
+                        .log("Could not abort the transaction of a silent initiator");
+            }
+        });
+    }
+
+    long abortCount() {
+        return abortCount.get();
+    }
+}
