@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.feature.idempotency.IdempotentTransact
 import dev.concordat.participant.internal.feature.idempotency.KeysWithoutDatabase;
 import dev.concordat.participant.internal.feature.listeners.ListenerFeature;
 import dev.concordat.participant.internal.feature.lock.LockFeature;
+import dev.concordat.participant.internal.feature.monitoring.Heartbeats;
 import dev.concordat.participant.internal.feature.monitoring.RunningTransactions;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.feature.saga.Sagas;
@@ -121,7 +122,8 @@ class ConcordatAutoConfiguration {
             TransactionLocks locks,
             ListenerFeature listeners,
             OnePhaseCommits onePhase,
-            RunningTransactions running) {
+            RunningTransactions running,
+            Heartbeats heartbeats) {
         return TransactionFeatures.of(
                 snapshots,
                 Objects.requireNonNullElseGet(keys.getIfAvailable(), KeysWithoutDatabase::new),
@@ -129,7 +131,8 @@ class ConcordatAutoConfiguration {
                 new LockFeature(locks),
                 listeners,
                 onePhase,
-                running);
+                running,
+                heartbeats);
     }
 
     @Bean

@@ -1,12 +1,15 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.participant.internal.feature.monitoring.HeartbeatSender;
+import dev.concordat.participant.internal.feature.monitoring.Heartbeats;
 import dev.concordat.participant.internal.feature.monitoring.Monitoring;
 import dev.concordat.participant.internal.feature.monitoring.OpenTransactionReporter;
 import dev.concordat.participant.internal.feature.monitoring.RunningTransactions;
 import dev.concordat.participant.internal.feature.monitoring.SiblingCheck;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.spring.properties.HeartbeatProperties;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.time.Duration;
 import java.util.List;
@@ -14,8 +17,9 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
-/** Configures the reports of slow transactions, and the check of the other instances. */
+/** Configures heartbeats, the reports of slow transactions, and the check of the other instances. */
 @Configuration(proxyBeanMethods = false)
 class MonitoringConfiguration {
 
@@ -24,6 +28,16 @@ class MonitoringConfiguration {
     @Bean
     RunningTransactions concordatRunningTransactions() {
         return new RunningTransactions();
+    }
+
+    @Bean
+    HeartbeatSender concordatHeartbeatSender(Clusters clusters) {
+        return new HeartbeatSender(clusters);
+    }
+
+    @Bean
+    Heartbeats concordatHeartbeats(Environment environment, Clusters clusters, HeartbeatSender sender) {
+        return new Heartbeats(HeartbeatProperties.timeout(environment).orElse(null), clusters, sender);
     }
 
     /** A service without the setting also forwards calls, once a caller has requested a conversation. */
@@ -47,13 +61,16 @@ class MonitoringConfiguration {
             Clusters clusters,
             RunningTransactions running,
             SiblingCheck siblings,
+            HeartbeatSender heartbeats,
             ConcordatProperties properties,
             ObjectProvider<LocalDatabases> provider) {
         LocalDatabases databases = provider.getIfAvailable(() -> LocalDatabases.NONE);
+        heartbeats.setDatabases(databases);
         return new Monitoring(
                 new OpenTransactionReporter(
                         identity, clusters, () -> Stream.concat(running.scopes(), databases.heldScopes())),
                 siblings,
+                heartbeats,
                 properties.participant().leaseInterval());
     }
 }

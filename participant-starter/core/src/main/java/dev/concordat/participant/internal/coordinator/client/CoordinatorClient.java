@@ -31,6 +31,7 @@ public final class CoordinatorClient {
     private final LeaseClient leases;
     private final ClusterStateClient clusterState;
     private final ParticipantDirectory participants;
+    private final HeartbeatClient heartbeats;
     private final boolean awaitsCompletion;
 
     /** Creates a client with its own connection pool. */
@@ -44,6 +45,7 @@ public final class CoordinatorClient {
         this.leases = new LeaseClient(transport);
         this.clusterState = new ClusterStateClient(transport);
         this.participants = new ParticipantDirectory(transport);
+        this.heartbeats = new HeartbeatClient(transport);
     }
 
     /**
@@ -164,6 +166,11 @@ public final class CoordinatorClient {
     /** Returns the client for the list of participants. */
     public ParticipantDirectory participants() {
         return participants;
+    }
+
+    /** Returns the client for heartbeats. */
+    public HeartbeatClient heartbeats() {
+        return heartbeats;
     }
 
     /** Returns the client for the cluster's state. */

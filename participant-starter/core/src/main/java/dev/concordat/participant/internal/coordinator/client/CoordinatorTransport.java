@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -177,10 +178,11 @@ public final class CoordinatorTransport {
         var unused = threads.call(() -> send("POST", path, body, budget));
     }
 
-    /** Posts once to each node on other threads, and ignores the results. */
-    void broadcast(String path, String body, Duration timeout) {
+    /** Posts once to each node on other threads, and passes each result to {@code onResult}. */
+    void broadcast(String path, String body, Duration timeout, Consumer<RequestResult> onResult) {
         for (Endpoint node : nodeList.get()) {
-            var unused = attempt(request("POST", path, body, Map.of(), node, timeout), Duration.ZERO);
+            var unused = attempt(request("POST", path, body, Map.of(), node, timeout), Duration.ZERO)
+                    .thenAccept(onResult);
         }
     }
 

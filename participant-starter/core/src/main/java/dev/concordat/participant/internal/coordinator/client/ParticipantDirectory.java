@@ -55,7 +55,7 @@ public final class ParticipantDirectory {
 
     /** Sends the report to every node, because each has its own console. Older nodes reject it, which does no harm. */
     public void report(OpenReport report) {
-        transport.broadcast(OpenReport.PATH, Json.wire().write(report), Duration.ofSeconds(1));
+        transport.broadcast(OpenReport.PATH, Json.wire().write(report), Duration.ofSeconds(1), ignored -> {});
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.OutcomeMarker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class RecordedCommit {
                             clusters.get(scope.cluster()).client())
                     .acquire(
                             scope.transaction(),
-                            scope.begunBy().toWire(),
+                            OriginHeader.of(scope.begunBy().toWire()),
                             Duration.ZERO,
                             wait -> new TransactionLocksRequest(List.of(name), null, timeout, null, null));
             return reply.isOk() ? Optional.empty() : Optional.of(causeOf(reply));

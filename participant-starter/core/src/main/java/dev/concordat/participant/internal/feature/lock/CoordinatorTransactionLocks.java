@@ -5,15 +5,20 @@ import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
+import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.TransactionLocks;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.internal.HeartbeatTerms;
+import dev.concordat.protocol.internal.OriginHeader;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +102,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
             return client.get()
                     .acquire(
                             holder,
-                            scope.begunBy().toWire(),
+                            headers(scope, holder),
                             wait,
                             remaining -> new TransactionLocksRequest(
                                     locks,
@@ -109,6 +114,16 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
             Thread.currentThread().interrupt();
             throw new CannotAcquireLockException("Interrupted while waiting for the lock " + locks, e);
         }
+    }
+
+    /** A holder that stands in for the transaction in another cluster gets no heartbeats. */
+    private static Map<String, String> headers(BranchScope scope, TransactionId holder) {
+        Map<String, String> headers =
+                new HashMap<>(OriginHeader.of(scope.begunBy().toWire()));
+        if (holder.equals(scope.transaction())) {
+            ScopeHeartbeat.announce(scope).ifPresent(terms -> headers.put(HeartbeatTerms.HEADER, terms.formatHeader()));
+        }
+        return headers;
     }
 
     private static Duration timeout(BranchScope scope, Duration max) {

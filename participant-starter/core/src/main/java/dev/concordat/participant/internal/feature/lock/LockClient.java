@@ -11,8 +11,6 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.WaitsRequest;
 import dev.concordat.protocol.WaitsResponse;
-import dev.concordat.protocol.internal.Origin;
-import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
@@ -68,11 +66,11 @@ public final class LockClient {
     /** Acquires transaction locks; {@code request} builds the body for the wait that remains, which is null for none. */
     public Reply acquire(
             TransactionId transaction,
-            @Nullable Origin origin,
+            Map<String, String> headers,
             Duration maxWait,
             Function<@Nullable Duration, TransactionLocksRequest> request)
             throws InterruptedException {
-        return put("/v1/transactions/" + transaction + "/locks", OriginHeader.of(origin), maxWait, request);
+        return put("/v1/transactions/" + transaction + "/locks", headers, maxWait, request);
     }
 
     /** Enlists a branch in a transaction that a lock request has begun. */

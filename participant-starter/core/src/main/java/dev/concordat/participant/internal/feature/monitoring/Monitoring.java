@@ -10,17 +10,24 @@ public final class Monitoring implements SmartLifecycle {
 
     private final OpenTransactionReporter reporter;
     private final SiblingCheck siblings;
+    private final HeartbeatSender heartbeats;
     private final Duration leaseInterval;
     private @Nullable BackgroundWork work;
 
-    public Monitoring(OpenTransactionReporter reporter, SiblingCheck siblings, Duration leaseInterval) {
+    public Monitoring(
+            OpenTransactionReporter reporter,
+            SiblingCheck siblings,
+            HeartbeatSender heartbeats,
+            Duration leaseInterval) {
         this.reporter = reporter;
         this.siblings = siblings;
+        this.heartbeats = heartbeats;
         this.leaseInterval = leaseInterval;
     }
 
     @Override
     public synchronized void start() {
+        heartbeats.start();
         if (work == null) {
             work = new BackgroundWork(2);
             work.repeat("report open transactions", Duration.ofSeconds(1), reporter::run);

@@ -51,6 +51,15 @@ public final class RegisteredDatabases implements LocalDatabases {
     }
 
     @Override
+    public void abortHeld(TransactionId transaction, String reason) {
+        for (DatabaseEntry entry : registry.entries()) {
+            entry.held().awaitingVote().stream()
+                    .filter(held -> held.branch().transaction().equals(transaction))
+                    .forEach(held -> entry.held().abortIfHeld(held.branch(), reason));
+        }
+    }
+
+    @Override
     public boolean hasHeldAny() {
         return registry.entries().stream()
                 .anyMatch(entry -> entry.held().admission().wasUsed());

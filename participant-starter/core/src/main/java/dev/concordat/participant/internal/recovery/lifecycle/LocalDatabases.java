@@ -41,6 +41,9 @@ public interface LocalDatabases {
         return Stream.empty();
     }
 
+    /** Rolls back the branches that this instance holds open for an aborted transaction. */
+    default void abortHeld(TransactionId transaction, String reason) {}
+
     /** Whether this instance has held any conversation since its start. */
     default boolean hasHeldAny() {
         return false;

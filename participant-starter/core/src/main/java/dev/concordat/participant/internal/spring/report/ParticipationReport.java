@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.internal.BuildVersion;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,7 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
                         + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
                         + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={},"
-                        + " abortOnIgnoredRollback={}",
+                        + " abortOnIgnoredRollback={}, heartbeatTimeout={}",
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
@@ -56,7 +57,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 Defaults.isSet(environment, "concordat.participant.mysql-deadlock-detection"),
                 Defaults.isSet(environment, "concordat.outbox.rocketmq"),
                 Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"),
-                ProcedureProperties.isSet(environment));
+                ProcedureProperties.isSet(environment),
+                Defaults.get(environment, HeartbeatTerms.PROPERTY, String.class).orElse("off"));
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 

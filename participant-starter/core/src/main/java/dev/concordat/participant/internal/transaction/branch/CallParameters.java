@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.branch;
 
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.StructuredField;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param holderList the instances that hold them; null if the caller may not know all of them
  * @param method the HTTP method of the request for which the list was made; null if unknown
  * @param origin where the transaction began
+ * @param heartbeat null unless the initiator sends heartbeats
  */
 public record CallParameters(
         boolean singleTransaction,
         @Nullable Holders holders,
         @Nullable HolderList holderList,
         @Nullable String method,
-        TransactionOrigin origin) {
+        TransactionOrigin origin,
+        @Nullable HeartbeatTerms heartbeat) {
 
     public static final CallParameters NONE = new CallParameters(false, null, null, null);
 
@@ -34,6 +37,16 @@ public record CallParameters(
 
     private static final String RULES = "rules";
     private static final String METHOD = "method";
+
+    /** Creates the parameters of a transaction without heartbeats. */
+    public CallParameters(
+            boolean singleTransaction,
+            @Nullable Holders holders,
+            @Nullable HolderList holderList,
+            @Nullable String method,
+            TransactionOrigin origin) {
+        this(singleTransaction, holders, holderList, method, origin, null);
+    }
 
     /** Creates the parameters of a caller that does not name the origin. */
     public CallParameters(
@@ -54,7 +67,8 @@ public record CallParameters(
                 Holders.from(parameters),
                 HolderList.from(parameters),
                 parameters.get(METHOD) instanceof String method ? method : null,
-                TransactionOrigin.from(parameters));
+                TransactionOrigin.from(parameters),
+                HeartbeatTerms.from(parameters));
     }
 
     /**
@@ -64,7 +78,7 @@ public record CallParameters(
     public CallParameters forRequest(String requestMethod) {
         return method == null || method.equals(requestMethod)
                 ? this
-                : new CallParameters(singleTransaction, holders, null, null, origin);
+                : new CallParameters(singleTransaction, holders, null, null, origin, heartbeat);
     }
 
     /** Returns the field value of this header with these parameters. */
@@ -72,6 +86,7 @@ public record CallParameters(
         return header.format()
                 + (singleTransaction ? ";" + RULES + "=" + SINGLE_TRANSACTION : "")
                 + origin.format()
+                + (heartbeat == null ? "" : heartbeat.format())
                 + (holders == null ? "" : holders.format())
                 + (method == null ? "" : ";" + METHOD + "=" + StructuredField.quote(method))
                 + (holderList == null ? "" : holderList.format());

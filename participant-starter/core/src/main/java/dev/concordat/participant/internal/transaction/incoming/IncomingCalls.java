@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.branch.Holders;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
+import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
@@ -155,6 +156,9 @@ public final class IncomingCalls {
                 cluster);
         scope.setPolicy(policy, false);
         scope.setBegunBy(parameters.origin());
+        if (parameters.heartbeat() != null) {
+            scope.extend(new ScopeHeartbeat(parameters.heartbeat()));
+        }
         scope.holders().inherit(parameters.holders());
         scope.holders().inheritList(parameters.holderList());
         features.inOrder().forEach(feature -> feature.receive(header, scope));

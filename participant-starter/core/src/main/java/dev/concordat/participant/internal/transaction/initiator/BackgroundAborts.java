@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -66,7 +67,8 @@ public final class BackgroundAborts {
     }
 
     private boolean queueAbort(Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches) {
-        return !closed
+        Runnable endHeartbeats = ScopeHeartbeat.continueUntilConfirmed(scope);
+        boolean queued = !closed
                 && abortRetries
                         .computeIfAbsent(cluster, key -> new AbortRetries(key.client()))
                         .add(
@@ -75,7 +77,14 @@ public final class BackgroundAborts {
                                 reason,
                                 branches,
                                 scope.timeLeft().plus(RESEND_MARGIN),
-                                scope.completion()::recordDecision);
+                                committed -> {
+                                    endHeartbeats.run();
+                                    scope.completion().recordDecision(committed);
+                                });
+        if (!queued) {
+            endHeartbeats.run();
+        }
+        return queued;
     }
 
     void close(Duration budget) {
