@@ -37,6 +37,7 @@ public final class TestBed implements AutoCloseable {
     private static final int DISK_MEGABYTES = 192;
 
     private final CleanupGuard cleanupGuard = new CleanupGuard();
+    private final Path logs;
     private final ProcessReaper reaper;
     private final Tools tools;
     private final Network network;
@@ -52,6 +53,7 @@ public final class TestBed implements AutoCloseable {
     private final CoordinatorHosts coordinators;
 
     private TestBed(Path repository, Path logs, boolean earlyPrepare, RunDirectory run) {
+        this.logs = logs;
         cleanupGuard.onExit("rm -rf " + run.path());
         this.tools = Tools.compile(run.path().resolve("tools"));
         this.network = Network.of(run.id(), Sites.HOSTS, cleanupGuard);
@@ -105,6 +107,11 @@ public final class TestBed implements AutoCloseable {
      */
     public static TestBed create(Path repository, Path logs, boolean earlyPrepare) {
         return new TestBed(repository, logs, earlyPrepare, RunDirectory.create());
+    }
+
+    /** Returns the directory of the processes' logs. */
+    public Path logs() {
+        return logs;
     }
 
     public Network network() {

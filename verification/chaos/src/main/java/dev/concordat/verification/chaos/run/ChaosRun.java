@@ -27,7 +27,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 
 /** Executes a chaos run. Each round applies load, injects faults, heals them and verifies the result. */
 final class ChaosRun {
@@ -48,6 +47,7 @@ final class ChaosRun {
     private final TotalReaders readers;
     private final QuiescentAudit audit;
     private final FaultInjector faultInjector;
+    private final SilentAborts silentAborts;
 
     ChaosRun(Settings settings, TestBed testBed, History history) {
         this.settings = settings;
@@ -62,6 +62,7 @@ final class ChaosRun {
         this.audit = new QuiescentAudit(
                 coordinators, history, direct, stub, transfers, testBed.ledgers(), testBed.leftovers());
         this.faultInjector = new FaultInjector(testBed, new RoleResolver(testBed, coordinators), progressLog);
+        this.silentAborts = new SilentAborts(testBed.logs());
     }
 
     /** Starts the processes, runs the rounds and returns the verified result. */
@@ -101,6 +102,7 @@ final class ChaosRun {
 
     private List<String> runRound(Round round, int number, boolean last) {
         long seed = settings.schedule().seed() + number * 100L;
+        Map<Integer, Integer> initiatorExits = testBed.node("transfer").exits();
         Clients clients =
                 new Clients(transfers, direct, readers, List.of(transferAvailability, decisionAvailability), seed);
         try {
@@ -113,8 +115,11 @@ final class ChaosRun {
             clients.stop();
         }
         progressLog.log("verifying");
-        return Stream.concat(audit.verify(last).stream(), readers.violations(last).stream())
-                .toList();
+        List<String> violations = new ArrayList<>(audit.verify(last));
+        violations.addAll(readers.violations(last));
+        violations.addAll(silentAborts.endRound(
+                !initiatorExits.equals(testBed.node("transfer").exits())));
+        return violations;
     }
 
     private void injectFaults(Round round) {
@@ -123,6 +128,7 @@ final class ChaosRun {
             List<Future<?>> running = new ArrayList<>();
             for (Step step : round.steps()) {
                 Sleep.millis(Math.max(0, step.atSeconds() * 1_000L - (System.nanoTime() - begin) / 1_000_000));
+                silentAborts.beforeFault(step.fault());
                 running.add(threads.submit(() -> faultInjector.inject(step)));
             }
             for (Future<?> future : running) {
@@ -159,6 +165,7 @@ final class ChaosRun {
     private Map<String, Object> metrics() {
         Map<String, Object> metrics = new TreeMap<>(transfers.counts());
         metrics.putAll(readers.counts());
+        metrics.put("abortsForSilence", silentAborts.count());
         metrics.put("directTransactions", history.all().size());
         metrics.put(
                 "directCalls",
