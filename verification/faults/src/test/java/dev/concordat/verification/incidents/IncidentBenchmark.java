@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.verification.faults.Fault;
 import dev.concordat.verification.site.Release;
 import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +49,8 @@ class IncidentBenchmark {
     /** The connection pools on the server, plus two. */
     private static final int MINIMUM_SLOTS = 42;
 
+    private static final int WARM_UP_ORDERS = Integer.getInteger("incidents.warm-up", 400);
+
     private final List<IncidentSite> sites = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -61,7 +65,7 @@ class IncidentBenchmark {
         sites.add(new IncidentSite(Release.of("0.6"), MINIMUM_SLOTS, DEFAULTS));
         sites.add(new IncidentSite(null, MINIMUM_SLOTS, DEFAULTS));
         sites.add(new IncidentSite(null, 200, RECOMMENDED));
-        warmUp(400);
+        warmUp(WARM_UP_ORDERS);
 
         System.out.println(
                 "| failed / late / sent | 0.6.0 | this version | with the recommended values |\n|---|---|---|---|");
@@ -77,7 +81,7 @@ class IncidentBenchmark {
         measure("64 orders arrive at once", IncidentBenchmark::burst);
         measure("the coordinator pauses for 6 s, at twice the load", IncidentBenchmark::pauseCoordinator);
         measure("a stock instance is frozen, and leaves nginx after 3 s", IncidentBenchmark::freezeStock);
-        measure("an initiator is killed, and one order a second wants its row", IncidentBenchmark::killInitiator);
+        measureInitiatorFaults();
         measure("a stock instance gets SIGTERM", site -> deploy(site, false));
         measure("the same, 3 s after it has left nginx", site -> deploy(site, true));
         sites.forEach(site -> site.replaceStocks(Map.of("concordat.participant.url", ClosedPort.URL)));
@@ -90,9 +94,30 @@ class IncidentBenchmark {
         Map<String, String> settings = new HashMap<>(DEFAULTS);
         settings.put("concordat.participant.mysql-deadlock-detection", "true");
         sites.add(new IncidentSite(null, MINIMUM_SLOTS, settings));
-        warmUp(400);
+        warmUp(WARM_UP_ORDERS);
 
         measure(DEADLOCK, site -> deadlocks(site, 10));
+    }
+
+    /** Kills and freezes an initiator that has the default timeout of 30 s. */
+    @Test
+    void silentInitiator() throws IOException {
+        sites.add(new IncidentSite(null, MINIMUM_SLOTS, DEFAULTS));
+        warmUp(WARM_UP_ORDERS);
+        measureInitiatorFaults();
+    }
+
+    /** Pauses a callee for longer than its callers' read timeout, while they all want one of its rows. */
+    @Test
+    void pausedCallee() throws IOException {
+        sites.add(new IncidentSite(null, MINIMUM_SLOTS, Map.of("spring.http.clients.read-timeout", "2s")));
+        warmUp(WARM_UP_ORDERS);
+        measure("a stock instance pauses for 3 s, and 20 orders a second want one row", IncidentBenchmark::pauseStock);
+    }
+
+    private void measureInitiatorFaults() {
+        measure("an initiator is killed, and one order a second wants its row", IncidentBenchmark::killInitiator);
+        measure("an initiator is frozen, and one order a second wants its row", IncidentBenchmark::freezeInitiator);
     }
 
     private void measure(String incident, Function<IncidentSite, String> run) {
@@ -194,7 +219,45 @@ class IncidentBenchmark {
     private static String killInitiator(IncidentSite site) {
         hold(site, 3);
         site.orders.getFirst().kill();
-        return beside(site, 35, new SteadyLoad(1, () -> site.order("popular", call(site.stockUrl, 3))));
+        return whileRowIsWanted(site, 3);
+    }
+
+    private static String freezeInitiator(IncidentSite site) {
+        hold(site, 6);
+        AtomicReference<String> result = new AtomicReference<>("");
+        Fault.whileFrozen(site.orders.getFirst(), () -> result.set(whileRowIsWanted(site, 6)));
+        site.services.resume(site.orders.getFirst(), 1);
+        return result.get();
+    }
+
+    /** Sends all orders to the second order instance, and measures until the first one commits that writes the row. */
+    private static String whileRowIsWanted(IncidentSite site, int row) {
+        long start = System.nanoTime();
+        JavaProcess survivor = site.orders.getLast();
+        SteadyLoad wanting = new SteadyLoad(1, () -> site.orderAt(survivor, "popular", call(site.stockUrl, row)));
+        SteadyLoad load = new SteadyLoad(5, () -> site.orderAt(survivor, "order"));
+        await().atMost(LIMIT).until(() -> writes(site.stockRows, row) > 0);
+        Duration locked = Duration.ofNanos(System.nanoTime() - start);
+        sleep(5);
+        load.stop();
+        wanting.finish();
+        return load.finish() + ", locked for " + locked.toMillis() + " ms";
+    }
+
+    /** The harm lasts until the last order fails or commits late, whichever row it wants. */
+    private static String pauseStock(IncidentSite site) {
+        JavaProcess stock = site.stocks.getFirst();
+        site.balance(List.of(stock));
+        SteadyLoad hot =
+                new SteadyLoad(20, () -> site.services.run(site.orders.getFirst(), "hot", call(stock.url(), 7)));
+        SteadyLoad others = orders(site);
+        sleep(5);
+        Fault.whileFrozen(stock, () -> sleep(3));
+        long end = System.nanoTime();
+        sleep(20);
+        hot.stop();
+        return others.finish() + ", harmed for " + others.harmSince(end).toMillis() + " ms afterwards; for that row "
+                + hot.finish() + ", harmed for " + hot.harmSince(end).toMillis() + " ms";
     }
 
     private static String deploy(IncidentSite site, boolean leavesFirst) {

@@ -109,12 +109,15 @@ final class IncidentSite implements AutoCloseable {
     /** Writes an unused row in each service, with two calls to the stock service. The given steps follow the order's own write. */
     CompletableFuture<String> order(String method, String... further) {
         List<JavaProcess> running = orders.stream().filter(JavaProcess::isAlive).toList();
+        return orderAt(running.get(ThreadLocalRandom.current().nextInt(running.size())), method, further);
+    }
+
+    CompletableFuture<String> orderAt(JavaProcess initiator, String method, String... further) {
         int row = FIRST_FREE_ROW + transactions.getAndIncrement() % (ScriptServices.ROWS - FIRST_FREE_ROW);
         List<String> steps = new ArrayList<>(List.of("write " + row));
         steps.addAll(List.of(further));
         steps.addAll(List.of(call(stockUrl, row), call(payment.url(), row), call(stockUrl, row)));
-        return services.run(
-                running.get(ThreadLocalRandom.current().nextInt(running.size())), method, steps.toArray(String[]::new));
+        return services.run(initiator, method, steps.toArray(String[]::new));
     }
 
     void assertAtomic() {

@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Sends transactions at a fixed rate, whether or not the earlier ones have ended. */
@@ -21,6 +22,7 @@ final class SteadyLoad {
     private final List<CompletableFuture<Void>> sent = new CopyOnWriteArrayList<>();
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicInteger late = new AtomicInteger();
+    private final AtomicLong lastHarm = new AtomicLong(System.nanoTime());
 
     SteadyLoad(double perSecond, Supplier<CompletableFuture<String>> transaction) {
         var unused = timer.scheduleAtFixedRate(
@@ -32,10 +34,17 @@ final class SteadyLoad {
         sent.add(transaction.get().thenAccept(result -> {
             if (!result.equals(COMMITTED)) {
                 failed.incrementAndGet();
+                lastHarm.set(System.nanoTime());
             } else if (System.nanoTime() - start > LATE.toNanos()) {
                 late.incrementAndGet();
+                lastHarm.set(System.nanoTime());
             }
         }));
+    }
+
+    /** Returns the time from the given one until the last response that was a failure or late; zero if there was none since. */
+    Duration harmSince(long nanos) {
+        return Duration.ofNanos(Math.max(0, lastHarm.get() - nanos));
     }
 
     void stop() {
