@@ -46,7 +46,11 @@ class IncidentsIT {
     private final Database orderRows = withItems(SharedServers.shared().createDatabase("incident_orders"));
     private final LocalMySql mariaDb = LocalMySql.start();
     private final Database stockRows = withItems(mariaDb.createDatabase("incident_stock"));
-    private final JavaProcess orders = services.start(orderRows, Map.of("concordat.timeout", "2m"));
+
+    /** Without heartbeats, only an operator or the timeout ends its transactions. */
+    private final JavaProcess orders =
+            services.start(orderRows, Map.of("concordat.timeout", "2m", "concordat.heartbeat-timeout", "off"));
+
     private final JavaProcess stock = services.start(stockRows, Map.of("concordat.timeout", "2m"));
 
     IncidentsIT() throws IOException {}

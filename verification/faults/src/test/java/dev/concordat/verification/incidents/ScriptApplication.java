@@ -1,5 +1,6 @@
 package dev.concordat.verification.incidents;
 
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.spring.health.ParticipantHealth;
@@ -84,6 +85,7 @@ class ScriptApplication {
                 case "write" -> write(Integer.parseInt(words[1]));
                 case "call" -> http.post().uri(words[1]).retrieve().toBodilessEntity();
                 case "try" -> tryCall(words[1]);
+                case "lock" -> GlobalTransactionContext.lock(words[1]);
                 case "sleep" -> Thread.sleep(Long.parseLong(words[1]));
                 case "pause" -> pauses.acquire();
                 default -> throw new IllegalArgumentException(step);

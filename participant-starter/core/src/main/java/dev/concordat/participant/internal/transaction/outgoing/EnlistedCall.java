@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
+import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
@@ -103,7 +104,8 @@ public final class EnlistedCall implements OutgoingCall {
                 scope.holders().forCall(branch),
                 list,
                 list != null && list.serial() ? method : null,
-                scope.prepareMode() == PrepareMode.ON_REQUEST ? scope.begunBy() : TransactionOrigin.UNKNOWN);
+                scope.prepareMode() == PrepareMode.ON_REQUEST ? scope.begunBy() : TransactionOrigin.UNKNOWN,
+                ScopeHeartbeat.announce(scope).orElse(null));
     }
 
     private TransactionHeader value() {
