@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.OpenReport;
@@ -39,9 +40,10 @@ public final class Origins {
         }
     }
 
-    /** Returns the reported origin of a transaction. */
+    /** Returns the reported origin of a transaction. Services do not know that of a plain REST caller, and report a placeholder. */
     public synchronized @Nullable Origin of(TransactionId transaction) {
-        return ifWritable(reported.get(transaction));
+        boolean hasTicket = state.get().table().find(transaction) instanceof Active active && active.calls() != null;
+        return hasTicket ? null : ifWritable(reported.get(transaction));
     }
 
     /** Returns the origin that a request has sent. */

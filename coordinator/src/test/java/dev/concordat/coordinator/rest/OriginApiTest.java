@@ -150,6 +150,18 @@ class OriginApiTest {
     }
 
     @Test
+    void abortOfAPlainCallerIgnoresThePlaceholderInAReport() {
+        String id = node.post("/v1/transactions", "{}").text("transaction");
+        node.post("/v1/undecided", """
+                {"participant":"stock","instance":"i-2","transactions":[
+                {"transaction":"%s","initiator":"a REST caller","name":"unnamed","holders":[]}]}""".formatted(id));
+
+        node.post("/v1/transactions/" + id + "/abort", "{}");
+
+        assertThat(originOf(id)).isEqualTo(" in ");
+    }
+
+    @Test
     void sagaKeepsItsNameAndTheServiceThatBeganIt() {
         TransactionId id = node.newId();
 
