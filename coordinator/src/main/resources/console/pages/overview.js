@@ -81,7 +81,7 @@ const NODES = [
 ]
 
 const ABORT_GROUPS = [
-  { title: 'Name', cell: group => html`
+  { title: 'Name', kind: 'named', cell: group => html`
     <a class="name" href=${api.query('/console/transactions', { name: group.name, cause: group.cause })}>${group.name ?? 'without a name'}</a>` },
   { title: 'Initiator', cell: group => [...group.initiators].join(', ') },
   { title: 'Reason', kind: 'reason', cell: group => group.cause },

@@ -20,13 +20,10 @@ const STATUSES = ['active', 'committing', 'committed', 'aborting', 'aborted']
 
 const COLUMNS = [
   { title: 'State', cell: status },
-  { title: 'Name', cell: one => html`
-    <a class="name" href="/console/transactions/${one.transaction}">${one.name ?? 'without a name'}</a>` },
-  // Hidden on phones, because the name links to the same page.
-  { title: 'Id', kind: 'spare', cell: one => transactionLink(one.transaction) },
+  { title: 'Name and id', cell: one => transactionLink(one.transaction, one.name ?? 'without a name') },
   { title: 'Initiator', cell: one => one.initiator ?? '–' },
   { title: 'Participants', cell: one => [...new Set(one.branches.map(branch => branch.participant))].join(', ') || '–' },
-  { title: 'Created', cell: one => ago(one.createdAt) },
+  { title: 'Created', kind: 'short', cell: one => ago(one.createdAt) },
   { title: 'Reason', kind: 'reason', cell: one => causeOf(one) ?? nothing },
 ]
 

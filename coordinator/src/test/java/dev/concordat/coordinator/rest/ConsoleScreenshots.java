@@ -91,16 +91,16 @@ class ConsoleScreenshots {
             commit(n1, "appointment 4711", "bank-b", "clinic");
             commit(n1, "appointment 4712", "bank-a", "clinic");
             Thread.sleep(STUCK_DURATION);
-            capture(
-                    browser,
-                    leader(n1, n2, n3).base(),
-                    "in-doubt",
-                    "transactions",
-                    "transaction",
-                    "participants",
-                    "cluster");
+            capture(browser, leader(n1, n2, n3).base(), "in-doubt", "transaction", "participants", "cluster");
             traffic.interrupt();
             traffic.join();
+            NAMES.forEach(name -> {
+                if (name.startsWith("Re")) {
+                    abort(n1, name);
+                }
+                commit(n1, name, "bank-a", "bank-b");
+            });
+            capture(browser, leader(n1, n2, n3).base(), "transactions");
         }
     }
 
@@ -141,8 +141,8 @@ class ConsoleScreenshots {
 
     private static void abort(RunningNode node, String name) {
         String cause = name.startsWith("Rents")
-                ? "the method threw InsufficientFundsException"
-                : "bank-b responded 404 to a POST";
+                ? "the method threw com.example.LeaseEndedException"
+                : "the method threw com.example.UnknownAccountException after a POST call to bank-b failed with status 404";
         decide(node, name, "abort", "{\"reason\":\"" + cause + "\"}");
     }
 
