@@ -14,6 +14,8 @@ import dev.concordat.verification.support.PostgresServer;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,10 +103,21 @@ class ConversationRulesIT {
     @RestController
     static class Endpoints {
 
+        final CompletableFuture<@Nullable Void> entered = new CompletableFuture<>();
+        final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
         private final Rules rules;
+        private final Notes notes;
 
-        Endpoints(Rules rules) {
+        Endpoints(Rules rules, Notes notes) {
             this.rules = rules;
+            this.notes = notes;
+        }
+
+        @PostMapping("/delayed/{text}")
+        void delayed(@PathVariable("text") String text) {
+            entered.complete(null);
+            released.join();
+            notes.write(text);
         }
 
         @PostMapping("/rules/{rule}/{text}")
@@ -262,6 +275,40 @@ class ConversationRulesIT {
         assertThat(bank.notes()).containsExactly("a");
     }
 
+    /** The call has no conversation when the shutdown begins, and the vote comes after the call has returned. */
+    @Test
+    void gracefulShutdownAwaitsARunningCallAndItsVote() throws Exception {
+        RunningNotes leaving = RunningNotes.start(Application.class, bank.database(), "bank", coordinator);
+        Endpoints endpoints = leaving.bean(Endpoints.class);
+        String header = header("1");
+        CompletableFuture<HttpResponse<String>> running = CompletableFuture.supplyAsync(
+                () -> leaving.client().call("/delayed/a", header), task -> new Thread(task).start());
+        endpoints.entered.get(1, TimeUnit.MINUTES);
+
+        Thread stop = new Thread(leaving::close);
+        stop.start();
+        assertRejectsNewTransaction(leaving);
+        endpoints.released.complete(null);
+
+        assertThat(running.join().statusCode()).isEqualTo(200);
+        assertThat(call(leaving, "/write/b", "2").statusCode()).isEqualTo(200);
+        assertThat(order(leaving, "prepare")).contains("\"result\":\"prepared\"");
+        assertThat(order(bank, "commit")).contains("\"result\":\"done\"");
+        stop.join();
+        assertThat(bank.notes()).containsExactly("a", "b");
+    }
+
+    @Test
+    void callThatArrivesAfterItsAbortOpensNoBranch() {
+        assertThat(order(bank, "abort")).contains("\"result\":\"done\"");
+
+        HttpResponse<String> late = call("/write/a", "1");
+
+        assertThat(late.statusCode()).isEqualTo(409);
+        assertThat(late.body()).contains("it is aborted");
+        assertThat(bank.unfinished()).isEmpty();
+    }
+
     /** Waits until the instance rejects a new transaction, which shows that it is shutting down. */
     private void assertRejectsNewTransaction(RunningNotes leaving) {
         String ours = transaction;
@@ -279,8 +326,11 @@ class ConversationRulesIT {
     }
 
     private HttpResponse<String> call(RunningNotes target, String path, String branch) {
-        return target.client()
-                .call(path, "\"%s\";timeout=20000;branch=\"%s\";prepare=on-request".formatted(transaction, branch));
+        return target.client().call(path, header(branch));
+    }
+
+    private String header(String branch) {
+        return "\"%s\";timeout=20000;branch=\"%s\";prepare=on-request".formatted(transaction, branch);
     }
 
     private String order(RunningNotes target, String order) {

@@ -17,6 +17,7 @@ import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.spring.properties.DeliveryProperties;
+import dev.concordat.participant.internal.spring.properties.ShutdownProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.OwnAddress;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
@@ -181,10 +182,17 @@ class DeliveryConfiguration {
     @Bean
     @Conditional(OnDataSourceCondition.class)
     ConversationDrain concordatDraining(
-            DataSourceRegistry dataSources, ConcordatProperties properties, ParticipantLifecycle lifecycle) {
+            DataSourceRegistry dataSources,
+            ConcordatProperties properties,
+            Environment environment,
+            ParticipantLifecycle lifecycle) {
+        Duration drain = properties.participant().drain();
         return new ConversationDrain(
                 dataSources,
-                properties.participant().drain(),
+                drain,
+                ShutdownProperties.requestTimeout(environment)
+                        .filter(timeout -> timeout.compareTo(drain) > 0)
+                        .orElse(null),
                 () -> lifecycle.ifRunning(OrderDelivery::beforeWebServerStops));
     }
 

@@ -40,6 +40,8 @@ class DubboAutoConfiguration {
                 SingletonSupplier.of(() -> identity.missingSetting() == null
                         ? Optional.of(incoming.getObject())
                         : Optional.<IncomingCalls>empty())::obtain,
-                () -> drain.stream().filter(ConversationDrain::isRunning).forEach(ConversationDrain::stop));
+                () -> drain.stream()
+                        .filter(ConversationDrain::isRunning)
+                        .forEach(ConversationDrain::beforeServerStops));
     }
 }

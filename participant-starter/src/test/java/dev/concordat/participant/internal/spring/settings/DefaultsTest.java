@@ -127,7 +127,8 @@ class DefaultsTest {
         assertThat(Defaults.SETS.get("2027-3"))
                 .containsAllEntriesOf(Defaults.SETS.get("2027-2"))
                 .containsEntry("concordat.participant.abort-on-ignored-rollback", "true")
-                .hasSize(11);
+                .containsEntry("concordat.participant.graceful-shutdown", "true")
+                .hasSize(12);
     }
 
     @ParameterizedTest

@@ -248,18 +248,30 @@ public final class HeldAdmission {
     /** Rejects new requests, and waits for the earlier ones. After the timeout it rejects those that still wait too. */
     void drain(Duration timeout) {
         lock.lock();
-        long remaining = timeout.toNanos();
         try {
-            drainStart = System.nanoTime();
+            drainEnded = !awaitDrained(timeout);
+            queue.forEach(request -> request.decided.signal());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Rejects new requests, and waits for the earlier ones. Returns false if that has used up the timeout. */
+    public boolean awaitDrained(Duration timeout) {
+        lock.lock();
+        try {
+            if (drainStart == null) {
+                drainStart = System.nanoTime();
+            }
+            long remaining = timeout.toNanos();
             while (remaining > 0 && (places.hasAwaited() || !queue.stream().allMatch(PlaceRequest::ignoresDrain))) {
                 remaining = drained.awaitNanos(remaining);
             }
+            return remaining > 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            remaining = 0;
+            return false;
         } finally {
-            drainEnded = remaining <= 0;
-            queue.forEach(request -> request.decided.signal());
             lock.unlock();
         }
     }

@@ -40,7 +40,7 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
                         + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
                         + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={},"
-                        + " abortOnIgnoredRollback={}, heartbeatTimeout={}",
+                        + " abortOnIgnoredRollback={}, heartbeatTimeout={}, gracefulShutdown={}",
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
@@ -58,7 +58,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 Defaults.isSet(environment, "concordat.outbox.rocketmq"),
                 Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"),
                 ProcedureProperties.isSet(environment),
-                Defaults.get(environment, HeartbeatTerms.PROPERTY, String.class).orElse("off"));
+                Defaults.get(environment, HeartbeatTerms.PROPERTY, String.class).orElse("off"),
+                Defaults.isSet(environment, "concordat.participant.graceful-shutdown"));
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 

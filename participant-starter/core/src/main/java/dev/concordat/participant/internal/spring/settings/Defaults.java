@@ -39,8 +39,11 @@ public record Defaults(@Nullable String defaults) {
 
     private static final Map<String, String> OF_2027_2 = union(OF_2027, ADDED_IN_2027_2);
 
-    private static final Map<String, String> ADDED_IN_2027_3 =
-            Map.of("concordat.participant.abort-on-ignored-rollback", "true");
+    private static final Map<String, String> ADDED_IN_2027_3 = Map.of(
+            "concordat.participant.abort-on-ignored-rollback",
+            "true",
+            "concordat.participant.graceful-shutdown",
+            "true");
 
     /** A released set never changes. A new recommendation needs a new set. */
     static final Map<String, Map<String, String>> SETS =

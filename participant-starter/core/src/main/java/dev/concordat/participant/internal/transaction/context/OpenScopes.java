@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.TaskDeclaration;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,15 @@ public final class OpenScopes {
         return THREADS.values().stream()
                 .map(ThreadBinding::scope)
                 .anyMatch(scope -> scope != null && scope.snapshot().isPresent());
+    }
+
+    /** Whether any thread handles a call of another service that is older than this. */
+    public static boolean hasCallOlderThan(Duration age) {
+        return THREADS.values().stream()
+                .map(ThreadBinding::scope)
+                .anyMatch(scope -> scope != null
+                        && scope.branches().ownBranch().isPresent()
+                        && scope.age().compareTo(age) > 0);
     }
 
     /** Returns the candidates that may have submitted the task, because one of their threads is executing its declaration. */

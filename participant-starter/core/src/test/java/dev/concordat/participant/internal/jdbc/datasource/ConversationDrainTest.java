@@ -1,9 +1,14 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
@@ -19,7 +24,7 @@ class ConversationDrainTest {
     private final HeldTransactions orders = mock();
     private final HeldTransactions stock = mock();
     private final DataSourceRegistry dataSources = mock();
-    private final ConversationDrain conversationDrain = new ConversationDrain(dataSources, LONGEST, () -> {});
+    private final ConversationDrain conversationDrain = new ConversationDrain(dataSources, LONGEST, null, () -> {});
 
     ConversationDrainTest() {
         List<DatabaseEntry> both = List.of(holding(orders), holding(stock));
@@ -48,5 +53,25 @@ class ConversationDrainTest {
 
         verify(orders).resume();
         verify(stock).resume();
+    }
+
+    @Test
+    void serverThatStopsEarlyWaitsOnlyForTheTimeoutAndLeavesConversationsOpen() {
+        HeldAdmission admission = mock();
+        when(orders.admission()).thenReturn(admission);
+        when(stock.admission()).thenReturn(admission);
+        Duration requests = Duration.ofSeconds(30);
+        ConversationDrain graceful = new ConversationDrain(dataSources, LONGEST, requests, () -> {});
+        graceful.start();
+
+        graceful.beforeServerStops();
+
+        verify(admission, times(2)).awaitDrained(LONGEST);
+        verify(orders, never()).drain(any());
+        assertThat(graceful.isRunning()).isTrue();
+
+        graceful.stop();
+
+        verify(orders).drain(requests);
     }
 }

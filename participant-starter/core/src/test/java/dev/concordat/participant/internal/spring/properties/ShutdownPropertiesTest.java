@@ -1,0 +1,30 @@
+package dev.concordat.participant.internal.spring.properties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.mock.env.MockEnvironment;
+
+class ShutdownPropertiesTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "unrelated, 1, PT30S",
+        "spring.lifecycle.timeout-per-shutdown-phase, 2m, PT2M",
+        "concordat.participant.drain, 5s,",
+        "concordat.participant.graceful-shutdown, false,",
+        "concordat.defaults, 2027-2,",
+        "server.shutdown, IMMEDIATE,"
+    })
+    void conversationsGetTheTimeOfRequestsUnlessASettingOverridesIt(
+            String property, String value, @Nullable Duration expected) {
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("concordat.defaults", "2027-3")
+                .withProperty(property, value);
+
+        assertThat(ShutdownProperties.requestTimeout(environment).orElse(null)).isEqualTo(expected);
+    }
+}
