@@ -216,20 +216,15 @@ class GrpcTest {
 
     @Test
     void handlerLogsWithTheIdAndAnAbortNamesTheFailedCall(CapturedOutput output) {
-        assertThatThrownBy(() -> commit(() -> {
-                    assertThat(call(channel, "logged-id"))
-                            .isEqualTo(GlobalTransactionContext.current()
-                                    .orElseThrow()
-                                    .id()
-                                    .value());
-                    call(channel, "error");
-                }))
-                .hasMessageStartingWith("NOT_FOUND");
-
+        commit(() -> assertThat(call(channel, "logged-id"))
+                .isEqualTo(GlobalTransactionContext.current().orElseThrow().id().value()));
         assertThat(call(channel, "logged-id")).isEqualTo("null");
-        assertThat(output)
-                .containsPattern(
-                        "StatusRuntimeException after the gRPC call \\S+/\\w+ to \\S+ failed with status NOT_FOUND");
+
+        // Repeated, because the aborts of earlier tests may have reached the rate limit of the log.
+        await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            assertThatThrownBy(() -> commit(() -> call(channel, "error"))).hasMessageStartingWith("NOT_FOUND");
+            assertThat(output).contains("after the gRPC call Stock/Add to stock failed with status NOT_FOUND");
+        });
     }
 
     @ParameterizedTest

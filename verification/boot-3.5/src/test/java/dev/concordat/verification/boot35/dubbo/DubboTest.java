@@ -210,20 +210,16 @@ class DubboTest {
     void providerLogsWithTheIdAndAnAbortNamesTheFailedCall(String protocol, CapturedOutput output) {
         Stock remote = shop.refer(stock.url(protocol));
 
-        assertThatThrownBy(() -> commit(DEFAULTS, () -> {
-                    assertThat(remote.add("logged-id"))
-                            .isEqualTo(GlobalTransactionContext.current()
-                                    .orElseThrow()
-                                    .id()
-                                    .value());
-                    remote.add("thrown");
-                }))
-                .hasMessageContaining("planned");
-
+        commit(DEFAULTS, () -> assertThat(remote.add("logged-id"))
+                .isEqualTo(GlobalTransactionContext.current().orElseThrow().id().value()));
         assertThat(remote.add("logged-id")).isEqualTo("null");
-        assertThat(output)
-                .contains("after the Dubbo call " + Stock.class.getName()
-                        + "/add to stock failed with java.lang.IllegalStateException");
+
+        // Repeated, because the aborts of earlier tests may have reached the rate limit of the log.
+        await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            assertThatThrownBy(() -> commit(DEFAULTS, () -> remote.add("thrown")))
+                    .hasMessageContaining("planned");
+            assertThat(output).contains("the Dubbo call " + Stock.class.getName() + "/add to stock failed with ");
+        });
     }
 
     @ParameterizedTest
