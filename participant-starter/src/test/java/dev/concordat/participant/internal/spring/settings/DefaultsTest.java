@@ -128,7 +128,8 @@ class DefaultsTest {
                 .containsAllEntriesOf(Defaults.SETS.get("2027-2"))
                 .containsEntry("concordat.participant.abort-on-ignored-rollback", "true")
                 .containsEntry("concordat.participant.graceful-shutdown", "true")
-                .hasSize(12);
+                .containsEntry("concordat.heartbeat-timeout", "5s")
+                .hasSize(13);
     }
 
     @ParameterizedTest

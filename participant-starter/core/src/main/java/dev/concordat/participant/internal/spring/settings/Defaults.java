@@ -40,6 +40,8 @@ public record Defaults(@Nullable String defaults) {
     private static final Map<String, String> OF_2027_2 = union(OF_2027, ADDED_IN_2027_2);
 
     private static final Map<String, String> ADDED_IN_2027_3 = Map.of(
+            "concordat.heartbeat-timeout",
+            "5s",
             "concordat.participant.abort-on-ignored-rollback",
             "true",
             "concordat.participant.graceful-shutdown",
