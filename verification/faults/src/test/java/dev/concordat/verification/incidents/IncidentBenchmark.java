@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs everyday incidents under five orders a second, and prints how many of those failed or were late. Three sites have each
- * incident at the same time, so that they share the machine's noise. See docs/operating/capacity.md.
+ * incident at the same time, so that they share the machine's noise. See docs/internals/benchmarks.md.
  */
 class IncidentBenchmark {
 
