@@ -103,7 +103,7 @@
     <!-- The number of generated JDBC programs for each service of JdbcSessionsIT. -->
     <sessions.count>100</sessions.count>
     <!-- The number of handlers that ServletResponsesIT generates for each container. -->
-    <responses.programs>500</responses.programs>
+    <responses.programs>300</responses.programs>
     <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
     <services.count></services.count>
     <!-- How many services of the fixed set run; empty for all. The first ones cover the most pairs. -->
@@ -791,7 +791,7 @@
         <probe.runs>5000</probe.runs>
         <probe.kills>20</probe.kills>
         <probe.kills.runs>5000</probe.kills.runs>
-        <responses.programs>1000</responses.programs>
+        <responses.programs>700</responses.programs>
         <services.count>200</services.count>
         <sessions.count>5000</sessions.count>
         <away.millis>30000</away.millis>

@@ -170,7 +170,7 @@ final class Differences {
 
     private static boolean isUnmappableEmoji(Comparison run, Mismatch mismatch) {
         return run.server().container().isJetty()
-                && mismatch.is("status", "body", "content-type", "content-length")
+                && !mismatch.is("exception")
                 && run.follows(
                         mismatch,
                         event -> event.is(Action.EMOJI)

@@ -20,8 +20,8 @@ record Server(Container container, String defaults, int port) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** What the handler observed after each step, and what its caller received. */
-    record Result(List<Observation> trace, Response response) {}
+    /** What the handler observed after each step, and what its caller received, and why the starter could not send that, if so. */
+    record Result(List<Observation> trace, Response response, String failedSend) {}
 
     Result runOutside(Program program) {
         return run(program, "");
@@ -41,7 +41,9 @@ record Server(Container container, String defaults, int port) {
                 send(program.method(), "/run", "X-Steps: " + Step.format(program.steps()) + "\r\n" + headers);
         Observation[] trace =
                 JsonMapper.shared().readValue(send("GET", "/trace", "").body(), Observation[].class);
-        return new Result(List.of(trace), response);
+        String failedSend =
+                headers.isEmpty() ? "" : send("GET", "/failed-send", "").body();
+        return new Result(List.of(trace), response, failedSend);
     }
 
     private Response send(String method, String path, String headers) {

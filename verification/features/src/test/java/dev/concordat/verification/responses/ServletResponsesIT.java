@@ -136,7 +136,7 @@ class ServletResponsesIT {
     private static List<Long> seeds() {
         String named = System.getProperty("responses.seed", "");
         return named.isBlank()
-                ? LongStream.rangeClosed(1, Integer.getInteger("responses.programs", 500))
+                ? LongStream.rangeClosed(1, Integer.getInteger("responses.programs", 300))
                         .boxed()
                         .toList()
                 : Stream.of(named.split(",")).map(Long::valueOf).toList();

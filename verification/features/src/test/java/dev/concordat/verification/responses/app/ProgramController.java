@@ -26,6 +26,12 @@ class ProgramController {
 
     private final BlockingQueue<List<Observation>> traces = new LinkedBlockingQueue<>();
 
+    private final FailedSends failedSends;
+
+    ProgramController(FailedSends failedSends) {
+        this.failedSends = failedSends;
+    }
+
     private static final class BusinessException extends RuntimeException {}
 
     @RequestMapping("/run")
@@ -69,6 +75,11 @@ class ProgramController {
     @RequestMapping({"/text", "/actuator/health/readiness"})
     String text() {
         return Interpreter.INCLUDED;
+    }
+
+    @RequestMapping("/failed-send")
+    String failedSend() {
+        return failedSends.take();
     }
 
     @RequestMapping("/object")
