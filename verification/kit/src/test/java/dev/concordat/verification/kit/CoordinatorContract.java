@@ -41,6 +41,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The part of the wire contract that the starter relies on. Both coordinators must pass it. */
 abstract class CoordinatorContract {
@@ -223,7 +225,21 @@ abstract class CoordinatorContract {
         execute("prepare", "refused");
 
         assertThat(reply.join().problem()).isEqualTo("409 transaction-aborted vote-refused");
-        assertThat(reply.join().text("detail")).contains("branch 1 refused: a cause");
+        assertThat(reply.join().text("detail"))
+                .startsWith("Participant " + participant + " refused (branch 1 refused: a cause)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "abort"})
+    void decisionRecordsTheNameAndTheInitiator(String decision) {
+        Map<String, Object> body = Map.of("branches", List.of(branch("1", "prepared")));
+        var reply = async(() -> send(
+                "POST", path + "/" + decision, body, Map.of("Concordat-Origin", "\"place+order\";initiator=\"shop\"")));
+
+        execute(decision, "done");
+
+        assertThat(reply.join().text("name")).isEqualTo("place order");
+        assertThat(send("GET", path, null).text("initiator")).isEqualTo("shop");
     }
 
     @Test
