@@ -66,8 +66,11 @@ class ConnectionLimitsTest {
             client.post().uri("/login").retrieve().toBodilessEntity();
             for (int i = 0; i < TRANSACTIONS; i++) {
                 var unused = threads.submit(() -> {
-                    try (BranchScope.Binding binding = newScope().bind()) {
+                    BranchScope.Binding binding = newScope().bind();
+                    try {
                         return client.post().uri("/wait").retrieve().toBodilessEntity();
+                    } finally {
+                        binding.close();
                     }
                 });
             }
