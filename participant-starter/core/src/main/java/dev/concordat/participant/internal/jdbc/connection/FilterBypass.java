@@ -99,11 +99,17 @@ public final class FilterBypass extends InterceptingConnection implements Connec
     /** Loaded only if Druid is present. */
     private static final class Druid {
 
-        /** Returns the connection below the filters; null if there are none. */
-        static @Nullable Connection unfiltered(Connection connection) throws SQLException {
-            return !connection.isClosed() && connection.isWrapperFor(ConnectionProxyImpl.class)
-                    ? connection.unwrap(ConnectionProxyImpl.class).getRawObject()
-                    : null;
+        /** Returns the connection below the filters; null if there are none, or its session has ended. */
+        static @Nullable Connection unfiltered(Connection connection) {
+            try {
+                return !connection.isClosed() && connection.isWrapperFor(ConnectionProxyImpl.class)
+                        ? connection.unwrap(ConnectionProxyImpl.class).getRawObject()
+                        : null;
+            } catch (SQLException ended) {
+                // The statement then fails in the pool's own code. HikariCP would not notice this failure, and lend the
+                // connection again.
+                return null;
+            }
         }
     }
 }
