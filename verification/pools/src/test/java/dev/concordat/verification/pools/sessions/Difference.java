@@ -57,9 +57,14 @@ enum Difference {
                         && (action == Action.ROLLBACK
                                 || action == Action.ROLLBACK_TO_SAVEPOINT
                                 || connection.wouldFail(action));
-            case READ_ONLY_ON_MYSQL -> !setup.isPostgres() && connection.readOnly && action.writes();
+            case READ_ONLY_ON_MYSQL -> !setup.isPostgres() && connection.readOnly && (action.writes() || (setup.usesConnectorJ() && maySendOtherSql(action)));
             case READ_ONLY_WRITE_IN_AUTO_COMMIT -> connection.readOnly && connection.autoCommit && action.writes();
         };
+    }
+
+    /** Connector/J rejects all but queries. A wrapper sends its reset when the connection is closed. */
+    private static boolean maySendOtherSql(Action action) {
+        return action.assigns() || action.closes() || action == Action.SAVEPOINT;
     }
 
     /** The schema selects the branch, so all work depends on it. */

@@ -80,6 +80,9 @@ final class ProgramBuilder {
 
     Program build(boolean aborts) {
         endTransaction();
+        if (setup.usesConnectorJ()) {
+            offer(Step.of(Action.READ_WRITE));
+        }
         offer(Step.of(Action.RETURN));
         return new Program(setup, List.copyOf(steps), aborts, leftovers.unreset());
     }

@@ -43,9 +43,12 @@ final class SessionSql {
         }
     }
 
-    /** Calls the getter that the driver does not ignore. */
+    /** Calls the getter that the driver does not ignore. Connector/J has none that follows {@code USE}. */
     String currentSchema(Connection connection) throws SQLException {
-        return postgres ? connection.getSchema() : connection.getCatalog();
+        if (postgres) {
+            return connection.getSchema();
+        }
+        return MySqlServer.shared().isMariaDb() ? connection.getCatalog() : "";
     }
 
     private String schema(int value) {
@@ -122,17 +125,19 @@ final class SessionSql {
         return state;
     }
 
-    /** Returns the expressions for the state that no program changes, but the starter does. */
+    /**
+     * Returns the expressions for the state that no program changes, but the starter does. On MySQL, the lock timeouts of a branch
+     * stay in the pool on purpose, as {@code mysql-details.md} states.
+     */
     private String otherState() {
         return postgres
                 ? """
                 current_setting('default_transaction_read_only'), current_setting('transaction_read_only'),
                 current_setting('lock_timeout'), current_setting('application_name'),
                 current_setting('idle_in_transaction_session_timeout'), pg_current_xact_id_if_assigned()"""
-                : "@@autocommit, @@innodb_lock_wait_timeout, @@lock_wait_timeout, @@wait_timeout, @@"
-                        + (MySqlServer.shared().isMariaDb()
-                                ? "tx_read_only, @@in_transaction"
-                                : "transaction_read_only");
+                : MySqlServer.shared().isMariaDb()
+                        ? "@@autocommit, @@wait_timeout, @@tx_read_only, @@in_transaction, @@innodb_lock_wait_timeout, @@lock_wait_timeout"
+                        : "@@autocommit, @@wait_timeout, @@transaction_read_only";
     }
 
     /** Returns and deletes the committed rows of all schemas. */

@@ -1,5 +1,6 @@
 package dev.concordat.verification.pools.sessions;
 
+import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.pools.Server;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ record Setup(Service service, Stack stack, @Nullable Step choice) {
 
     boolean isPostgres() {
         return service.server() == Server.POSTGRESQL;
+    }
+
+    /** Whether the driver is MySQL's, which enforces the read-only mode itself. */
+    boolean usesConnectorJ() {
+        return !isPostgres() && !MySqlServer.shared().isMariaDb();
     }
 
     boolean resetsBetweenCalls() {
