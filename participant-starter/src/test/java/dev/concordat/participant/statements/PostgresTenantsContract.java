@@ -221,7 +221,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
     }
 
     @Test
-    void startFindsAWrapperWhoseSettingIsNotDeclared(CapturedOutput output) {
+    void startFindsAWrapperOrAspectWhoseSettingIsNotDeclared(CapturedOutput output) {
         DataSource hiding = wrap(Way.SET, service.mainPool);
         check(Mode.REJECT, Set.of(), hiding);
         service.plain("main")
@@ -237,9 +237,18 @@ abstract class PostgresTenantsContract extends TenantsContract {
         assertThat(output).contains(SessionSettingsProperties.NAMES + "=app.tenant");
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of("app.misspelt"), hiding))
                 .isInstanceOf(InvalidSettingException.class);
+
+        DataSource advised = advise(Way.SET);
+        check(Mode.REJECT, Set.of("app.tenant"), advised);
+        assertThatThrownBy(() -> check(Mode.REJECT, Set.of(), new LazyConnectionDataSourceProxy(advised)))
+                .hasMessageContaining("is behind an aspect");
+        assertThat(output).doesNotContain("If the aspect sets none");
+        new SessionSettingsCheck(new SessionSettingsProperties(Set.of(), Mode.REJECT, false, true))
+                .check("source", advised);
+        assertThat(output).contains("If the aspect sets none");
     }
 
     private static void check(Mode mode, Set<String> declared, DataSource source) {
-        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode, true)).check("source", source);
+        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode, true, true)).check("source", source);
     }
 }

@@ -129,7 +129,8 @@ class DefaultsTest {
                 .containsEntry("concordat.participant.abort-on-ignored-rollback", "true")
                 .containsEntry("concordat.participant.graceful-shutdown", "true")
                 .containsEntry("concordat.heartbeat-timeout", "5s")
-                .hasSize(13);
+                .containsEntry("concordat.participant.reject-undeclared-behind-aspect", "true")
+                .hasSize(14);
     }
 
     @ParameterizedTest

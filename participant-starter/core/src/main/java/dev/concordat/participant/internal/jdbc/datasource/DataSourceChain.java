@@ -12,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
@@ -90,21 +91,32 @@ public final class DataSourceChain {
         return targets;
     }
 
-    /** Whether code that may change a session, unobserved, lies between this DataSource and a pool. */
-    static boolean hasCustomWrapper(@Nullable DataSource dataSource) {
+    /** Whether a class that may change a session, unobserved, lies between this DataSource and a pool. */
+    static boolean hasCustomWrapper(DataSource dataSource) {
+        return anyUnobserved(
+                dataSource, link -> !PoolInternals.isPlainPool(link) && !PoolInternals.isFromSpringOrDriver(link));
+    }
+
+    /** Like {@link #hasCustomWrapper}, for an aspect. */
+    static boolean hasAspect(DataSource dataSource) {
+        return anyUnobserved(dataSource, PoolInternals::isAdvised);
+    }
+
+    private static boolean anyUnobserved(@Nullable DataSource dataSource, Predicate<DataSource> test) {
         if (dataSource == null || enlists(dataSource)) {
             return false;
         }
-        if (!PoolInternals.isPlainPool(dataSource) && !PoolInternals.isFromSpringOrDriver(dataSource)) {
+        if (test.test(dataSource)) {
             return true;
         }
         if (dataSource instanceof AbstractRoutingDataSource routing) {
-            return targets(routing).values().stream().anyMatch(DataSourceChain::hasCustomWrapper);
+            return targets(routing).values().stream().anyMatch(target -> anyUnobserved(target, test));
         }
-        return hasCustomWrapper(
+        return anyUnobserved(
                 dataSource instanceof DelegatingDataSource wrapper
                         ? wrapper.getTargetDataSource()
-                        : (DataSource) proxyTarget(dataSource));
+                        : (DataSource) proxyTarget(dataSource),
+                test);
     }
 
     /** Whether it chooses among several targets. */

@@ -30,13 +30,17 @@ public final class SessionSettingsCheck {
 
     /** Checks a participating DataSource, after the migrations. */
     public void check(String name, DataSource dataSource) {
-        if (properties.undeclaredSessionSettings() == Mode.ALLOW || !DataSourceChain.hasCustomWrapper(dataSource)) {
+        if (properties.undeclaredSessionSettings() == Mode.ALLOW) {
+            return;
+        }
+        boolean wrapped = DataSourceChain.hasCustomWrapper(dataSource);
+        if (!wrapped && !DataSourceChain.hasAspect(dataSource)) {
             return;
         }
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
             Set<String> used = settingsOfPolicies(source, leaf);
             if (!used.isEmpty() && Collections.disjoint(used, properties.sessionSettings())) {
-                report(source, String.join(",", new TreeSet<>(used)));
+                report(source, String.join(",", new TreeSet<>(used)), wrapped);
             }
         });
     }
@@ -60,21 +64,24 @@ public final class SessionSettingsCheck {
         }
     }
 
-    private void report(String source, String settings) {
+    /** {@code wrapped} is false for an aspect. */
+    private void report(String source, String settings, boolean wrapped) {
+        String code = wrapped ? "wrapper" : "aspect";
+        String finding = wrapped ? "wraps a pool that is not a bean" : "is behind an aspect";
         String remedy = "Set " + SessionSettingsProperties.NAMES + "=" + settings
-                + ", keeping the names that identify a tenant, or make the pool a bean."
-                + " If the wrapper sets none of them, set " + SessionSettingsProperties.MODE + "=allow.";
-        if (properties.undeclaredSessionSettings() == Mode.REJECT) {
+                + ", keeping the names that identify a tenant" + (wrapped ? ", or make the pool a bean." : ".")
+                + " If the " + code + " sets none of them, set " + SessionSettingsProperties.MODE + "=allow.";
+        if (properties.undeclaredSessionSettings() == Mode.REJECT
+                && (wrapped || properties.rejectUndeclaredBehindAspect())) {
             throw new InvalidSettingException(
-                    "The DataSource '" + source
-                            + "' wraps a pool that is not a bean, and the row-level security of its database reads "
-                            + settings
-                            + ". The starter cannot see what the wrapper sets, so a call could run as the tenant of an earlier call.",
+                    "The DataSource '" + source + "' " + finding + ", and the row-level security of its database reads "
+                            + settings + ". The starter cannot see what the " + code
+                            + " sets, so a call could run as the tenant of an earlier call.",
                     remedy);
         }
         LOG.warn(
-                "A DataSource wraps a pool that is not a bean, and its database has row-level security. The starter cannot see what"
-                        + " the wrapper sets, so a call can run as the tenant of an earlier call, dataSource={}, remedy={}",
+                "A DataSource wraps a pool that is not a bean, or is behind an aspect, and its database has row-level security. The starter"
+                        + " cannot see what that code sets, so a call can run as the tenant of an earlier call, dataSource={}, remedy={}",
                 source,
                 remedy);
     }

@@ -19,6 +19,8 @@ import org.springframework.core.env.Environment;
  *     Connections share a branch only if these have equal values. Required where the starter cannot see the SQL that sets them.
  * @param undeclaredSessionSettings How the start treats a DataSource that seems to need session-settings: allow, warn, or
  *     reject, which stops the start. With concordat.defaults 2027-2, it is reject.
+ * @param rejectUndeclaredBehindAspect Whether undeclared-session-settings=reject also stops the start if the DataSource is behind
+ *     an aspect or another Spring AOP proxy. Otherwise that case logs a warning. With concordat.defaults 2027-3, it is true.
  * @param resetSettingsBetweenCalls Whether a custom setting or role that one call sets in a conversation on PostgreSQL is hidden
  *     from the other calls. Otherwise it lasts until the vote. With concordat.defaults 2027-2, it is true.
  */
@@ -26,11 +28,13 @@ import org.springframework.core.env.Environment;
 public record SessionSettingsProperties(
         @DefaultValue Set<String> sessionSettings,
         @DefaultValue("warn") Mode undeclaredSessionSettings,
+        @DefaultValue("false") boolean rejectUndeclaredBehindAspect,
         @DefaultValue("false") boolean resetSettingsBetweenCalls) {
 
     public static final String NAMES = "concordat.participant.session-settings";
     public static final String MODE = "concordat.participant.undeclared-session-settings";
 
+    private static final String BEHIND_ASPECT = "concordat.participant.reject-undeclared-behind-aspect";
     private static final String RESET = "concordat.participant.reset-settings-between-calls";
     private static final Pattern NAME = Pattern.compile("@[\\w.$]+|[a-z_][\\w$]*(?:\\.[a-z_][\\w$]*)+");
 
@@ -51,6 +55,7 @@ public record SessionSettingsProperties(
         return new SessionSettingsProperties(
                 names,
                 Defaults.get(environment, MODE, Mode.class).orElse(Mode.WARN),
+                Defaults.isSet(environment, BEHIND_ASPECT),
                 Defaults.isSet(environment, RESET));
     }
 

@@ -40,7 +40,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
                         + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
                         + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={},"
-                        + " abortOnIgnoredRollback={}, heartbeatTimeout={}, gracefulShutdown={}",
+                        + " abortOnIgnoredRollback={}, heartbeatTimeout={}, gracefulShutdown={},"
+                        + " rejectUndeclaredBehindAspect={}",
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
@@ -59,7 +60,8 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"),
                 ProcedureProperties.isSet(environment),
                 Defaults.get(environment, HeartbeatTerms.PROPERTY, String.class).orElse("off"),
-                Defaults.isSet(environment, "concordat.participant.graceful-shutdown"));
+                Defaults.isSet(environment, "concordat.participant.graceful-shutdown"),
+                Defaults.isSet(environment, "concordat.participant.reject-undeclared-behind-aspect"));
         sources.orderedStream().forEach(ParticipationReport::log);
     }
 

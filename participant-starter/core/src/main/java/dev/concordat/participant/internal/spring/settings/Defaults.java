@@ -45,6 +45,8 @@ public record Defaults(@Nullable String defaults) {
             "concordat.participant.abort-on-ignored-rollback",
             "true",
             "concordat.participant.graceful-shutdown",
+            "true",
+            "concordat.participant.reject-undeclared-behind-aspect",
             "true");
 
     /** A released set never changes. A new recommendation needs a new set. */
