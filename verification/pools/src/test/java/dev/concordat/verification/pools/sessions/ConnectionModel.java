@@ -47,7 +47,7 @@ final class ConnectionModel {
     /** Whether auto-commit has stayed off after a transaction, and nothing has been written since. */
     private boolean followsTransaction;
 
-    private boolean calledSetter;
+    boolean calledSetter;
     private final Setup setup;
 
     /** The assignments at the start of the transaction and at each savepoint. */

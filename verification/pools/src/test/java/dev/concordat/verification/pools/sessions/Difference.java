@@ -12,6 +12,7 @@ enum Difference {
     LOCAL_SETTING_OUTLIVES_TRANSACTION("concepts/differences.md", "`SET LOCAL` outlasts its local transaction"),
     ROLLBACK_KEEPS_SET_UP(
             "concepts/differences.md", "On PostgreSQL, a rollback does not undo the set-up of a connection"),
+    USE_AFTER_SET_CATALOG("using/multi-tenancy.md", "`setCatalog` and `USE` on the same pool, with MySQL Connector/J"),
     READ_ONLY_ON_MYSQL("concepts/differences.md", "MySQL and MariaDB do not enforce `readOnly` on a later call"),
     READ_ONLY_WRITE_IN_AUTO_COMMIT(
             "concepts/differences.md", "a write after `setReadOnly(true)`, outside a local transaction"),
@@ -57,7 +58,12 @@ enum Difference {
                         && (action == Action.ROLLBACK
                                 || action == Action.ROLLBACK_TO_SAVEPOINT
                                 || connection.wouldFail(action));
-            case READ_ONLY_ON_MYSQL -> !setup.isPostgres() && connection.readOnly && (action.writes() || (setup.usesConnectorJ() && maySendOtherSql(action)));
+            case USE_AFTER_SET_CATALOG ->
+                setup.usesConnectorJ() && connection.calledSetter && step.assigns(Variable.SCHEMA);
+            case READ_ONLY_ON_MYSQL ->
+                !setup.isPostgres()
+                        && connection.readOnly
+                        && (action.writes() || (setup.usesConnectorJ() && maySendOtherSql(action)));
             case READ_ONLY_WRITE_IN_AUTO_COMMIT -> connection.readOnly && connection.autoCommit && action.writes();
         };
     }

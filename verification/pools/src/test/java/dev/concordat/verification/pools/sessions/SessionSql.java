@@ -111,6 +111,14 @@ final class SessionSql {
         }
     }
 
+    /** Resets a variable for a wrapper or for the next program. Connector/J must learn of the new database. */
+    void reset(Connection connection, Variable variable) throws SQLException {
+        assign(connection, new Step(Action.RESET, variable, 0));
+        if (variable == Variable.SCHEMA && !postgres && !MySqlServer.shared().isMariaDb()) {
+            connection.setCatalog(schema(0));
+        }
+    }
+
     /** Returns the state of a pooled session, without the variables in {@code unreset}. Resets those. */
     String takeState(Connection connection, Set<Variable> unreset) throws SQLException {
         String variables = Stream.of(Variable.values())
@@ -120,7 +128,7 @@ final class SessionSql {
         String state = connection.getAutoCommit() + " " + connection.isReadOnly() + " "
                 + query(connection, "select " + otherState() + variables);
         for (Variable variable : unreset) {
-            assign(connection, new Step(Action.RESET, variable, 0));
+            reset(connection, variable);
         }
         return state;
     }

@@ -1,7 +1,7 @@
 package dev.concordat.verification.pools.sessions;
 
-import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.pools.Server;
+import dev.concordat.verification.support.MySqlServer;
 import org.jspecify.annotations.Nullable;
 
 /**

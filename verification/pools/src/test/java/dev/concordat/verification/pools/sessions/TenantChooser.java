@@ -35,6 +35,6 @@ final class TenantChooser {
             connection.rollback();
             connection.setAutoCommit(true);
         }
-        sql.assign(connection, new Step(Action.RESET, chosen.variable(), 0));
+        sql.reset(connection, chosen.variable());
     }
 }
