@@ -65,9 +65,11 @@ final class ConnectionModes {
 
     /** Returns the mode that the application has chosen. A held connection is writable, because later work may write. */
     boolean isReadOnly() throws SQLException {
-        return guard.attachment() instanceof Attachment.Held
-                ? readOnlyRequested
-                : guard.connection().isReadOnly();
+        if (guard.attachment() instanceof Attachment.Held) {
+            return readOnlyRequested;
+        }
+        // Connector/J queries the server, and so would report the starter's own guard.
+        return guard.isEnabled() ? isDeclaredReadOnly() : guard.connection().isReadOnly();
     }
 
     boolean isDeclaredReadOnly() throws SQLException {
