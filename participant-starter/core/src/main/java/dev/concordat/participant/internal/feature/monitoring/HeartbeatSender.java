@@ -76,9 +76,9 @@ public final class HeartbeatSender implements AutoCloseable {
                 (client, page) -> client.broadcast(new HeartbeatReport(page, List.of()), aborted -> {}));
     }
 
+    /** Includes waiting calls, which would otherwise take over a dead initiator's rows for another heartbeat timeout. */
     void reportHeld() {
-        Stream<BranchScope> ofCalls = databases
-                .heldScopes()
+        Stream<BranchScope> ofCalls = Stream.concat(databases.heldScopes(), databases.waitingScopes())
                 .filter(scope -> scope.branches().ownBranch().isPresent());
         forEachPage(
                 ofCalls,

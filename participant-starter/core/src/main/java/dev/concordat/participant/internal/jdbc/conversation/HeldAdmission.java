@@ -301,6 +301,11 @@ public final class HeldAdmission {
         return locked(places::scopes);
     }
 
+    /** Returns the scopes that wait for a place. */
+    public List<BranchScope> waitingScopes() {
+        return locked(() -> queue.stream().map(request -> request.scope).toList());
+    }
+
     /** Whether any transaction has ever had a place. */
     public boolean wasUsed() {
         return used;

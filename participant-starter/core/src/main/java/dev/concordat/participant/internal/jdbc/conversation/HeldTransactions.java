@@ -408,6 +408,15 @@ public final class HeldTransactions implements AutoCloseable {
         find(key).ifPresent(held -> held.abort(reason));
     }
 
+    /** Rolls back the branches of an aborted transaction, and refuses its calls from now on, including those that wait for a place. */
+    public void abortAll(TransactionId transaction, String reason) {
+        // Under the lock, so that create either sees the reason or has made its branch visible.
+        synchronized (this) {
+            endReasons.put(transaction, new HeldState.Aborted(reason));
+        }
+        branchesOf(transaction).forEach(held -> held.abort(reason));
+    }
+
     /**
      * Records an abort order. That of a lost call names only the call, so the held branches whose ids extend it, as with a
      * database's tag, are rolled back too.

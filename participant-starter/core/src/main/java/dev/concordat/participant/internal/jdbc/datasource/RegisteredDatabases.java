@@ -51,12 +51,13 @@ public final class RegisteredDatabases implements LocalDatabases {
     }
 
     @Override
+    public Stream<BranchScope> waitingScopes() {
+        return registry.entries().stream().flatMap(entry -> entry.held().admission().waitingScopes().stream());
+    }
+
+    @Override
     public void abortHeld(TransactionId transaction, String reason) {
-        for (DatabaseEntry entry : registry.entries()) {
-            entry.held().awaitingVote().stream()
-                    .filter(held -> held.branch().transaction().equals(transaction))
-                    .forEach(held -> entry.held().abortIfHeld(held.branch(), reason));
-        }
+        registry.entries().forEach(entry -> entry.held().abortAll(transaction, reason));
     }
 
     @Override

@@ -41,7 +41,12 @@ public interface LocalDatabases {
         return Stream.empty();
     }
 
-    /** Rolls back the branches that this instance holds open for an aborted transaction. */
+    /** Returns the scopes of the conversations that wait until they may hold a connection. */
+    default Stream<BranchScope> waitingScopes() {
+        return Stream.empty();
+    }
+
+    /** Rolls back the branches that this instance holds open for an aborted transaction, and refuses further ones. */
     default void abortHeld(TransactionId transaction, String reason) {}
 
     /** Whether this instance has held any conversation since its start. */

@@ -38,6 +38,7 @@ class HeartbeatSenderTest {
     private final List<HeartbeatReport> sent = new ArrayList<>();
     private final List<String> abortedAtCoordinators = new ArrayList<>();
     private final List<BranchScope> held = new ArrayList<>();
+    private final List<BranchScope> waiting = new ArrayList<>();
     private final List<TransactionId> rolledBack = new ArrayList<>();
     private final HeartbeatSender sender;
     private int count;
@@ -57,6 +58,11 @@ class HeartbeatSenderTest {
             @Override
             public Stream<BranchScope> heldScopes() {
                 return held.stream();
+            }
+
+            @Override
+            public Stream<BranchScope> waitingScopes() {
+                return waiting.stream();
             }
 
             @Override
@@ -157,6 +163,18 @@ class HeartbeatSenderTest {
                 .containsExactly(
                         healthy.transaction().value(), silent.transaction().value());
         assertThat(rolledBack).containsExactly(silent.transaction());
+    }
+
+    @Test
+    void callThatWaitsForAPlaceIsReportedAndAbortedToo() {
+        BranchScope call = scope(BranchRegistry.ofCall(new BranchId("1"), ORDERS));
+        call.extend(new ScopeHeartbeat(TERMS));
+        waiting.add(call);
+        abortedAtCoordinators.add(call.transaction().value());
+
+        runAt(HeartbeatReport.MIN_AGE);
+
+        assertThat(rolledBack).containsExactly(call.transaction());
     }
 
     @Test

@@ -183,6 +183,22 @@ class HeldTransactionsTest {
     }
 
     @Test
+    void transactionThatIsAbortedWhileItWaitsForAPlaceOpensNoBranch() throws SQLException {
+        keep(ConversationFixture.call("1"));
+        BranchScope waiting = ConversationFixture.initiator(OTHER, Duration.ofMinutes(2));
+        CompletableFuture<HeldAdmission.Place> place =
+                CompletableFuture.supplyAsync(() -> held.awaitPlace(waiting, false));
+        await().atMost(LONG).until(() -> held.admission().waitingScopes().contains(waiting));
+
+        held.abortAll(OTHER, "its initiator is silent");
+        held.abortAll(ConversationFixture.ID, "its initiator is silent");
+
+        assertThat(place).succeedsWithin(LONG);
+        assertThat(fixture.sent).contains("rollback");
+        assertThatThrownBy(() -> fixture.begin(waiting)).hasMessageContaining("its initiator is silent");
+    }
+
+    @Test
     void limitsTheNumberOfHeldTransactions() throws SQLException {
         BranchKey key = keep(ConversationFixture.call("1"));
         assertThatThrownBy(() -> fixture.begin(ConversationFixture.initiator(OTHER, LONG)))
