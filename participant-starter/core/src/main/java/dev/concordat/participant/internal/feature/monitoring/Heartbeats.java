@@ -5,6 +5,8 @@ import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.coordinator.client.HeartbeatClient;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
@@ -47,9 +49,22 @@ public final class Heartbeats implements TransactionFeature {
         scope.extend(heartbeat);
         sender.add(scope);
         try {
-            return next.proceed(scope, work);
+            return next.proceed(scope, transaction -> {
+                try {
+                    return work.execute(transaction);
+                } catch (Throwable thrown) {
+                    // Otherwise the log would name the failure as the cause.
+                    if (isAbortedForSilence(scope, heartbeat, client, thrown)) {
+                        String silence = heartbeat.terms().describeSilence();
+                        scope.branches().setRollbackOnly(new AbortCause(AbortCode.DEADLINE_PASSED, silence, silence));
+                    }
+                    throw thrown;
+                }
+            });
         } catch (Throwable thrown) {
-            throwIfSilent(scope, heartbeat, client, thrown);
+            if (isAbortedForSilence(scope, heartbeat, client, thrown)) {
+                throw explain(scope, heartbeat.terms(), thrown);
+            }
             throw thrown;
         } finally {
             sender.onEnd(scope);
@@ -57,21 +72,24 @@ public final class Heartbeats implements TransactionFeature {
     }
 
     /** After an abort for silence, the work usually fails at its next call, with an exception that does not show the cause. */
-    private static void throwIfSilent(
+    private static boolean isAbortedForSilence(
             BranchScope scope, ScopeHeartbeat heartbeat, HeartbeatClient client, Throwable failure) {
         HeartbeatTerms terms = heartbeat.terms();
-        if (heartbeat.isAnnounced()
+        return heartbeat.isAnnounced()
                 && scope.age().compareTo(terms.timeout()) >= 0
                 && !(failure instanceof Error)
                 && client.isAbortedForSilence(HeartbeatReport.ReportedTransaction.of(
-                        scope.transaction().value(), terms, null))) {
-            throw new GlobalTransactionAbortedException(
-                    scope.transaction(),
-                    AbortReason.DEADLINE_PASSED.wireName(),
-                    terms.describeSilence() + ". This process was paused, for example at a breakpoint, or could not"
-                            + " reach the coordinators. Raise the property to tolerate longer pauses, or set it to off"
-                            + " while you debug",
-                    failure);
-        }
+                        scope.transaction().value(), terms, null));
+    }
+
+    private static GlobalTransactionAbortedException explain(
+            BranchScope scope, HeartbeatTerms terms, Throwable failure) {
+        return new GlobalTransactionAbortedException(
+                scope.transaction(),
+                AbortReason.DEADLINE_PASSED.wireName(),
+                terms.describeSilence() + ". This process was paused, for example at a breakpoint, or could not"
+                        + " reach the coordinators. Raise the property to tolerate longer pauses, or set it to off"
+                        + " while you debug",
+                failure);
     }
 }
