@@ -1,6 +1,7 @@
 package dev.concordat.verification.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -33,11 +34,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -148,6 +152,24 @@ class ExplainedAbortsIT {
         assertThat(abort.thrown())
                 .as("only the exception has the server's message")
                 .hasMessageContaining("47110815");
+    }
+
+    /** PostgreSQL rejects every further statement, and the commit, with "current transaction is aborted". */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void explainsAViolatedConstraintRatherThanTheErrorsThatFollowIt(boolean furtherStatement) {
+        JdbcTemplate jdbc = shop.bean(ORDERS, JdbcTemplate.class);
+
+        Abort abort = abort(CHECKOUT, () -> shop.initiator().locally(() -> {
+            assertThatThrownBy(() -> jdbc.update("insert into account values (1, 0)"))
+                    .isInstanceOf(DuplicateKeyException.class);
+            if (furtherStatement) {
+                jdbc.update("update account set balance = 0 where id = 1");
+            }
+        }));
+
+        assertThat(logLine(abort.transaction())).contains("a violation of the constraint account_pkey");
+        assertThat(Applications.get("/v1/transactions/" + abort.transaction())).contains("account_pkey");
     }
 
     @ParameterizedTest

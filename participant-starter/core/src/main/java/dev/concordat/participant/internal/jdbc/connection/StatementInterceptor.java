@@ -177,7 +177,9 @@ final class StatementInterceptor {
             return unenlisted.onStatementFailure(e);
         }
         Exception translated = current.openBranch().translateFailure(e);
-        current.scope().failures().record("a statement failed with " + FailureSummary.of(translated));
+        if (!FailureSummary.followsEarlierFailure(translated)) {
+            current.scope().failures().record("a statement failed with " + FailureSummary.of(translated));
+        }
         current.afterStatement();
         try {
             transaction.requireStillOpen(current, before);

@@ -284,7 +284,9 @@ public final class HeldWork extends LocalBranch {
             held.commitWork(this);
             return query;
         } catch (SQLException | RuntimeException e) {
-            scope().failures().record("a local commit failed: " + FailureSummary.ofVote(e));
+            if (!FailureSummary.followsEarlierFailure(e)) {
+                scope().failures().record("a local commit failed: " + FailureSummary.ofVote(e));
+            }
             scope().branches()
                     .local()
                     .recordVote(

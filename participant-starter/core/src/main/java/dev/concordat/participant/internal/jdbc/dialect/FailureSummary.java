@@ -10,11 +10,17 @@ import org.jspecify.annotations.Nullable;
 public final class FailureSummary {
 
     private static final int MYSQL_LOCK_TIMEOUT = 1205;
+    private static final String POSTGRES_IN_FAILED_TRANSACTION = "25P02";
 
     /** PostgreSQL names the constraint in its first line, and the values in the next. */
     private static final Pattern CONSTRAINT = Pattern.compile(".*? constraint \"(\\w+)\"");
 
     private FailureSummary() {}
+
+    /** Whether the failure only follows from an earlier one in its transaction, which explains an abort better. */
+    public static boolean followsEarlierFailure(Throwable failure) {
+        return SqlStates.of(failure).equals(POSTGRES_IN_FAILED_TRANSACTION);
+    }
 
     /** Describes why a branch could not vote or commit. A conflict with another transaction is marked as transient. */
     public static String ofVote(@Nullable Throwable failure) {
