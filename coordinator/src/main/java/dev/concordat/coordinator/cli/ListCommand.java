@@ -109,7 +109,7 @@ final class ListCommand implements ShellCommand {
     }
 
     private static String table(List<Item> items, Instant now) {
-        Table table = new Table(withColumns("transaction", "cluster"));
+        Table table = Table.uncut(withColumns("transaction", "cluster"));
         items.forEach(
                 item -> table.addRow(withCells(item.shown(), now, item.view().transaction(), item.cluster())));
         return items.isEmpty() ? text(List.of(), now) : table.toString();
@@ -124,17 +124,23 @@ final class ListCommand implements ShellCommand {
 
     private static Object[] withCells(ShownTransaction shown, Instant now, String... first) {
         TransactionView view = shown.view();
+        String name = Objects.requireNonNullElse(view.name(), "");
         return Stream.concat(
                         Stream.of(first),
                         Stream.of(
                                 view.status(),
                                 Ages.since(view.createdAt(), now),
                                 view.branches().size(),
-                                waitsFor(view),
-                                Objects.requireNonNullElse(view.name(), ""),
-                                shown.initiator(),
+                                Table.cut(waitsFor(view)),
+                                Table.cut(orDash(name, shown.initiator() + shown.reason())),
+                                orDash(shown.initiator(), shown.reason()),
                                 shown.reason()))
                 .toArray();
+    }
+
+    /** A script that splits a row at spaces would take the next cell for an empty one. */
+    private static String orDash(String cell, String laterCells) {
+        return cell.isEmpty() && !laterCells.isEmpty() ? "-" : cell;
     }
 
     private JsonNode page(Session session) {
@@ -172,7 +178,7 @@ final class ListCommand implements ShellCommand {
         if (transactions.isEmpty()) {
             return "No transaction matches.\n";
         }
-        Table table = new Table(withColumns("transaction"));
+        Table table = Table.uncut(withColumns("transaction"));
         transactions.forEach(
                 shown -> table.addRow(withCells(shown, now, shown.view().transaction())));
         return table.toString();

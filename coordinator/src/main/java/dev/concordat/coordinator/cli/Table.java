@@ -16,7 +16,7 @@ final class Table {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final List<Boolean> rightAligned;
-    private final int maxCellWidth;
+    private final boolean cutsCells;
 
     /**
      * Creates a table that cuts long cells.
@@ -24,16 +24,16 @@ final class Table {
      * @param headings the column headings; those of numeric columns begin with {@code >}
      */
     Table(String... headings) {
-        this(MAX_CELL_WIDTH, headings);
+        this(true, headings);
     }
 
     /** Creates a table that shows every cell in full. */
     static Table uncut(String... headings) {
-        return new Table(Integer.MAX_VALUE, headings);
+        return new Table(false, headings);
     }
 
-    private Table(int maxCellWidth, String... headings) {
-        this.maxCellWidth = maxCellWidth;
+    private Table(boolean cutsCells, String... headings) {
+        this.cutsCells = cutsCells;
         rightAligned = Arrays.stream(headings)
                 .map(heading -> heading.startsWith(RIGHT_ALIGN_PREFIX))
                 .toList();
@@ -44,12 +44,13 @@ final class Table {
 
     void addRow(Object... cells) {
         rows.add(Arrays.stream(cells)
-                .map(cell -> truncate(Printable.of(String.valueOf(cell))))
+                .map(cell -> Printable.of(String.valueOf(cell)))
+                .map(cell -> cutsCells ? cut(cell) : cell)
                 .toList());
     }
 
-    private String truncate(String cell) {
-        return cell.length() <= maxCellWidth ? cell : cell.substring(0, maxCellWidth - 1) + "…";
+    static String cut(String cell) {
+        return cell.length() <= MAX_CELL_WIDTH ? cell : cell.substring(0, MAX_CELL_WIDTH - 1) + "…";
     }
 
     @Override

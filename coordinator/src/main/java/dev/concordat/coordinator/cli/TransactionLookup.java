@@ -60,8 +60,9 @@ final class TransactionLookup {
             case "transaction-unknown" ->
                 new ClientFailure(
                         "No coordinator knows the transaction " + id,
-                        "It was never decided: if it has a branch, it is aborted when it times out, or now by"
-                                + " the command abort. If it is of another cluster, name that by --coordinator");
+                        "An abort that leaves nothing to roll back in other services has no record: search the log of"
+                                + " the service that began it for this id. Otherwise it is undecided: if it has a branch, it is"
+                                + " aborted when it times out, or now by the command abort. If it is of another cluster, name that by --coordinator");
             case "outcome-forgotten" -> forgottenFailure(session, id);
             default -> response.failure();
         };

@@ -406,8 +406,7 @@ class OperatorShellTest {
                 OriginHeader.NAME,
                 "\"Orders.place\";initiator=\"orders\"");
 
-        assertThat(run("list", "--name=Orders.place").out())
-                .containsPattern(id + " .* Orders.place +orders +the work failed");
+        assertThat(run("list", "--name=Orders.place").out()).containsPattern(id + " .* Orders.place +orders +" + cause);
         assertThat(run("show", id).out())
                 .contains("(Orders.place)", " by orders", "Cause: " + cause, "abort-decided: requested: " + cause);
         assertThat(run("show", id, "--json").json().path("initiator").asString())
@@ -415,8 +414,26 @@ class OperatorShellTest {
     }
 
     @Test
+    void listKeepsItsColumnsInPlaceForAnAbortWithoutAName() {
+        String id = node.newId().value();
+        node.send(
+                "POST",
+                "/v1/transactions/" + id + "/abort",
+                "{\"reason\":\"sold out\"}",
+                "Content-Type",
+                "application/json",
+                "Authorization",
+                "Bearer 0perator");
+
+        assertThat(run("list", "--status=aborted").out())
+                .containsPattern("^transaction +status +age +branches +waits for +name +initiator +reason\n")
+                .containsPattern(id + " +aborted .* 0 +- +- +- +sold out\n");
+    }
+
+    @Test
     void explainsUnknownTransactionsAndStatusesToTheOperator() {
-        assertThat(run("show", node.newId().value()).err()).contains("No coordinator knows the transaction");
+        assertThat(run("show", node.newId().value()).err())
+                .contains("No coordinator knows the transaction", "search the log of the service that began it");
         assertThat(run("show", node.idAt(1_600_000_000_000L).value()).err()).contains("no longer known", " audit ");
         assertThat(run("list", "--status=comitted").err().lines())
                 .singleElement()
