@@ -44,6 +44,7 @@ const REASONS = {
   'deadline-passed': 'its deadline passed before a commit was requested',
   requested: 'its initiator or an operator requested it',
   'in-doubt-inquiry': 'a participant timed out waiting for the commit',
+  'lost-call': 'a call had no usable result',
   deadlock: 'it was chosen as the victim of a deadlock',
 }
 
@@ -52,8 +53,9 @@ const START = who => `Start ${who}, or fix its network. It then receives the dec
 /** Maps the coordinator's delivery errors to an explanation and a remedy. */
 const ERRORS = [
   [/^no instance of this participant/, who => `${who} is not running: none of its instances is registered.`, START],
+  [/^the instance (is not polling|did not poll|closed its connection)/, who => `${who} has stopped, or cannot reach the coordinators.`, START],
   [/^(no (connection|address)|not called yet)/, who => `${who} cannot be reached.`, START],
-  [/^(no answer|no complete answer|the connection broke)/, who => `${who} can be reached, but does not respond in time.`,
+  [/^(no answer|no complete answer|the connection broke|the instance sent no results)/, who => `${who} can be reached, but does not respond in time.`,
     who => `See what ${who} is waiting for, often its database. The request is retried automatically.`],
   [/^retry\b.*\b(confirm|cancel) of '.*' failed/, who => `A TCC handler of ${who} keeps failing.`,
     who => `Fix the cause of the error; the log of ${who} has its stack trace. The handler is retried automatically.`],
@@ -189,14 +191,22 @@ export function explainMiscount(transaction) {
   }
 }
 
-function aborted(transaction) {
+/** Returns why it was aborted. An initiator that requests an abort puts its own reason before the detail. */
+function reasonInWords(transaction) {
   // A summary lacks the detail that distinguishes these two.
-  const reason = transaction.summary && transaction.reason === 'vote-refused' ? 'a branch could not commit, or the number of calls was wrong' : REASONS[transaction.reason]
+  if (transaction.summary && transaction.reason === 'vote-refused') {
+    return 'a branch could not commit, or the number of calls was wrong'
+  }
+  const own = transaction.reason === 'requested' && /^(deadline-passed|vote-refused|lost-call): /.exec(abortDetail(transaction))?.[1]
+  return REASONS[own || transaction.reason] ?? 'an abort was decided'
+}
+
+function aborted(transaction) {
   if (transaction.reason === 'deadline-passed' && abortDetail(transaction)?.startsWith('initiator-silent: ')) {
     return quiet('It is aborted, because its initiator stopped sending heartbeats.',
       'None of its branches took effect. Check whether the initiator was killed, paused or cut off from the coordinators. A frozen initiator still holds its own rows.')
   }
-  return quiet(`It is aborted, because ${reason ?? 'an abort was decided'}.`, transaction.saga
+  return quiet(`It is aborted, because ${reasonInWords(transaction)}.`, transaction.saga
     ? 'Nothing to do here: its steps are cancelled.'
     : 'Nothing to do here: none of its branches took effect. Writes outside them remain, such as those of a service without the starter. An instance that is frozen or unreachable may still hold its locks.')
 }

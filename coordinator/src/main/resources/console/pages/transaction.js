@@ -13,6 +13,14 @@ import { undecided } from '../undecided.js'
 
 const TONES = { calm: 'check', warning: 'triangle', alarm: 'triangle' }
 
+/** The coordinator's own text addresses a client that wants to commit. */
+const NO_RECORD = {
+  title: 'This transaction has no record',
+  message: 'An abort that leaves nothing to roll back in other services reaches no coordinator, as when the first call fails.'
+    + ' Search the log of the service that began the transaction for this id: its line “Global transaction aborted” has the cause.'
+    + ' Otherwise the transaction is still running, has committed without a coordinator, or belongs to another cluster.',
+}
+
 const fact = (term, value) => (value ? html`<div><dt>${term}</dt><dd>${value}</dd></div>` : nothing)
 
 async function copy(id) {
@@ -130,7 +138,7 @@ export default ({ paint, argument: id }) => {
       <h1>${shown?.name ?? 'Transaction'} ${shown ? status(shown) : nothing}</h1>
       <p class="id"><code>${id}</code> <button class="link" @click=${() => copy(id)}>Copy</button>
         ${traceUrl() ? html`<a href=${traceUrl()} target="_blank" rel="noreferrer">Trace</a>` : nothing}</p>
-      ${open.length ? undecided({ transactions: 1, items: open }) : problem ? failure(problem) : nothing}
+      ${open.length ? undecided({ transactions: 1, items: open }) : problem ? failure(problem.slug === 'transaction-unknown' ? NO_RECORD : problem) : nothing}
       ${shown ? details() : problem ? nothing : loading()}`,
   }
 

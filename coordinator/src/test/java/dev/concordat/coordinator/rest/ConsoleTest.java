@@ -500,6 +500,31 @@ class ConsoleTest {
     }
 
     @Test
+    void explainsATimeoutAStoppedServiceAndAnIdWithoutARecord() {
+        TransactionId timedOut = node.newId();
+        call("POST", "/v1/transactions/" + timedOut + "/abort", "{\"reason\":\"deadline-passed: after 2000 ms\"}");
+        try (View view = browser.open(VIEWER, device("desk"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console/transactions/" + timedOut);
+            assertThat(page.locator("main")).containsText("It is aborted, because its deadline passed");
+
+            page.navigate(node.base() + "/console/transactions/" + node.newId());
+            assertThat(page.locator("main")).containsText("Search the log of the service that began the transaction");
+
+            assertThat(page.evaluate("""
+                            async () => {
+                              const { errorInWords } = await import('/console/assets/explain.js')
+                              return ['is not polling the coordinators', 'closed its connection before it sent results',
+                                'sent no results in time'].map(error => errorInWords('stock', 'the instance ' + error))
+                            }"""))
+                    .isEqualTo(List.of(
+                            "stock has stopped, or cannot reach the coordinators.",
+                            "stock has stopped, or cannot reach the coordinators.",
+                            "stock can be reached, but does not respond in time."));
+        }
+    }
+
+    @Test
     void overviewLinksAFrequentAbortToItsTransactions() {
         String cause = "promotion responded 404 & " + HOSTILE;
         Stream.of(cause, "it timed out", cause, cause).forEach(reason -> abort("place & pay", reason));
