@@ -16,7 +16,7 @@ const TONES = { calm: 'check', warning: 'triangle', alarm: 'triangle' }
 /** The coordinator's own text addresses a client that wants to commit. */
 const NO_RECORD = {
   title: 'This transaction has no record',
-  message: 'An abort that leaves nothing to roll back in other services reaches no coordinator, as when the first call fails.'
+  message: 'An abort that leaves nothing to roll back in other services reaches no coordinator, as when the first call returns an error.'
     + ' Search the log of the service that began the transaction for this id: its line “Global transaction aborted” has the cause.'
     + ' Otherwise the transaction is still running, has committed without a coordinator, or belongs to another cluster.',
 }
