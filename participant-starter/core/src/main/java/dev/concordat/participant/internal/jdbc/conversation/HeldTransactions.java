@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
+import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.WaitingBranch;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -49,7 +50,6 @@ public final class HeldTransactions implements AutoCloseable {
     private static final Duration RETENTION = Duration.ofHours(1);
     private static final LocalWork NOT_BEGUN = new LocalWork("", true);
     private static final String ABORTED = "it is aborted";
-    private static final Duration NEVER = Duration.ofDays(10_000);
 
     private final String instance;
     private final String sessionMark;
@@ -448,7 +448,7 @@ public final class HeldTransactions implements AutoCloseable {
     /** Lists the held branches that wait for a vote, so that an inquiry can find out whether they are decided. */
     public List<PreparedBranch> awaitingVote() {
         return all().stream()
-                .map(held -> new PreparedBranch(held.key(), held.age(), NEVER))
+                .map(held -> new PreparedBranch(held.key(), held.age(), WaitingBranch.NOT_PREPARED))
                 .toList();
     }
 

@@ -34,6 +34,9 @@ public final class RecoveryPlan {
      */
     public record WaitingBranch(BranchKey branch, Duration age, Duration timeout) {
 
+        /** The timeout of a branch that is still held open, and so cannot expire yet. */
+        public static final Duration NOT_PREPARED = Duration.ofDays(10_000);
+
         /** Whether it has waited longer than its timeout. */
         public boolean isExpired() {
             return age.compareTo(timeout) > 0;
@@ -89,7 +92,12 @@ public final class RecoveryPlan {
         this.cluster = cluster;
         List<WaitingBranch> owned =
                 found.stream().filter(waiting -> cluster.owns(waiting.branch())).toList();
-        ages.update(owned.stream().map(WaitingBranch::branch).toList(), nanos);
+        // A branch's timeout is what remained at its prepare, so the time for which it was held must not count.
+        List<BranchKey> prepared = owned.stream()
+                .filter(waiting -> !waiting.timeout().equals(WaitingBranch.NOT_PREPARED))
+                .map(WaitingBranch::branch)
+                .toList();
+        ages.update(prepared, nanos);
         List<WaitingBranch> due = owned.stream()
                 .map(waiting -> new WaitingBranch(
                         waiting.branch(), ages.age(waiting.branch(), waiting.age(), nanos), waiting.timeout()))

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.ConversationFixture;
+import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.WaitingBranch;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
@@ -228,7 +229,7 @@ class HeldTransactionsTest {
         assertThat(held.awaitingVote()).singleElement().satisfies(branch -> {
             assertThat(branch.branch()).isEqualTo(key);
             assertThat(branch.age()).isBetween(Duration.ZERO, Duration.ofMinutes(1));
-            assertThat(branch.timeout()).isGreaterThan(Duration.ofDays(1_000));
+            assertThat(branch.timeout()).isEqualTo(WaitingBranch.NOT_PREPARED);
         });
     }
 

@@ -78,6 +78,17 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void timeForWhichABranchWasHeldDoesNotCountTowardsItsTimeout() {
+        WaitingBranch held = new WaitingBranch(key(1), GRACE, WaitingBranch.NOT_PREPARED);
+        long earlier = NANOS - TIMEOUT.multipliedBy(2).toNanos();
+        RecoveryPlan whileHeld =
+                new RecoveryPlan(SELF, OwningCluster.STANDARD, List.of(held), since, earlier, new Limits(GRACE, 9));
+
+        assertThat(whileHeld.start()).isEqualTo(inquire(1));
+        assertThat(plan(9, waiting(1, GRACE.toSeconds())).start()).isEqualTo(inquire(1));
+    }
+
+    @Test
     void inquiryMarksATimedOutBranchAsExpired() {
         assertThat(plan(9, waiting(1, 10), waiting(2, 11)).start())
                 .isEqualTo(new Step.Inquire(List.of(
