@@ -111,7 +111,7 @@ public final class HeldTransactions implements AutoCloseable {
     /** Refuses a call whose abort order has overtaken it. No further order would end its branch, only an inquiry. */
     public void requireNotAborted(BranchScope scope) {
         if (isAborted(scope)) {
-            throw new BranchRefusedException(scope.transaction(), ABORTED);
+            throw new BranchRefusedException(scope.transaction(), ABORTED + ", and this work came too late");
         }
     }
 
