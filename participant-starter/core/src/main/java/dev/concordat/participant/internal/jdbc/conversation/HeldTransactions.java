@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
 import dev.concordat.participant.internal.support.DaemonThreads;
-import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.WaitingBranch;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -28,7 +27,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class HeldTransactions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldTransactions.class);
-    private static final int MAX_CACHED = 10_000;
-    private static final Duration RETENTION = Duration.ofHours(1);
     private static final LocalWork NOT_BEGUN = new LocalWork("", true);
     private static final String ABORTED = "it is aborted";
 
@@ -60,17 +56,8 @@ public final class HeldTransactions implements AutoCloseable {
     /** The lists are immutable and not empty. Only changes require the lock. */
     private final Map<TransactionId, List<HeldTransaction>> open = new ConcurrentHashMap<>();
 
-    private final ExpiringCache<BranchKey, CastVote> votes =
-            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
-    private final ExpiringCache<TransactionId, HeldState.Ended> endReasons =
-            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
-    private final ExpiringCache<BranchKey, Boolean> abortedCalls =
-            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final Map<HeldTransaction, Place> places = new ConcurrentHashMap<>();
-    private final Set<BranchKey> stopped = ConcurrentHashMap.newKeySet();
-
-    /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
-    private record CastVote(VoteOutcome vote, List<BranchKey> deferred) {}
+    private final EndedBranches ended;
 
     /** Creates the manager for one participant instance, which holds at most {@code maxHeld} transactions concurrently. */
     public HeldTransactions(String instance, int maxHeld, DeferredCallbacks callbacks) {
@@ -82,6 +69,7 @@ public final class HeldTransactions implements AutoCloseable {
         this.sessionMark = sessionMark(instance);
         this.admission = new HeldAdmission(instance, limits);
         this.callbacks = callbacks;
+        this.ended = new EndedBranches(callbacks);
         this.scheduler = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concordat-held-transactions"));
         scheduler.setRemoveOnCancelPolicy(true);
         scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
@@ -98,34 +86,28 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** See {@link HeldAdmission#tryEnter}. The caller keeps the place while it calls {@link #begin}. */
     public Optional<Place> tryTakePlace(BranchScope scope) {
-        requireNotEnded(scope.transaction());
+        ended.requireNotEnded(scope.transaction());
         requireNotAborted(scope);
         return admission.tryEnter(scope);
     }
 
     /** See {@link HeldAdmission#enter}. A transaction that has ended here does not wait, because {@link #begin} refuses it. */
     public Place awaitPlace(BranchScope scope, boolean keepsConnection) {
-        return hasEnded(scope.transaction()) || isAborted(scope) ? Place.NONE : admission.enter(scope, keepsConnection);
+        return hasEnded(scope.transaction()) || ended.isAborted(scope)
+                ? Place.NONE
+                : admission.enter(scope, keepsConnection);
     }
 
     /** Refuses a call whose abort order has overtaken it. No further order would end its branch, only an inquiry. */
     public void requireNotAborted(BranchScope scope) {
-        if (isAborted(scope)) {
+        if (ended.isAborted(scope)) {
             throw new BranchRefusedException(scope.transaction(), ABORTED + ", and this work came too late");
         }
     }
 
-    private boolean isAborted(BranchScope scope) {
-        return scope.branches()
-                .ownBranch()
-                .map(scope::key)
-                .flatMap(abortedCalls::get)
-                .isPresent();
-    }
-
     /** Whether a held transaction of this global one has ended here, so that it cannot begin another. */
     public boolean hasEnded(TransactionId transaction) {
-        return endReasons.get(transaction).isPresent();
+        return ended.hasEnded(transaction);
     }
 
     DeferredCallbacks callbacks() {
@@ -317,20 +299,6 @@ public final class HeldTransactions implements AutoCloseable {
         return held;
     }
 
-    private void requireNotEnded(TransactionId transaction) {
-        HeldState.Ended end = endReasons.get(transaction).orElse(null);
-        if (end instanceof HeldState.Stopped) {
-            throw BranchRefusedException.overloaded(transaction, end.reason(), null);
-        }
-        if (end instanceof HeldState.Deadlocked deadlocked) {
-            DeadlockVictims.markCurrentScope(transaction, deadlocked.cycle());
-        }
-        if (end != null) {
-            throw new BranchRefusedException(
-                    transaction, "its held transaction on this instance has ended: " + end.reason());
-        }
-    }
-
     private HeldTransaction newHeld(
             BranchScope scope,
             ApplicationConnection applicationConnection,
@@ -353,14 +321,9 @@ public final class HeldTransactions implements AutoCloseable {
     /** Unregisters an ended transaction. Later calls are refused, unless it was abandoned. */
     void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, HeldState.Ended end) {
         // Record the result first: a thread that no longer finds the transaction must find its result.
-        if (!(end instanceof HeldState.Abandoned)) {
-            endReasons.put(held.key().transaction(), end);
-        }
-        if (end instanceof HeldState.Stopped) {
-            stopped.add(held.key());
-        }
+        ended.recordEnd(held.key(), end);
         if (vote != null && vote != Vote.REFUSED) {
-            votes.put(held.key(), new CastVote(held.withReceipts(vote), deferred));
+            ended.recordVote(held.key(), held.withReceipts(vote), deferred);
         }
         synchronized (this) {
             changeBranches(held.key().transaction(), branches -> branches.remove(held));
@@ -388,19 +351,17 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Whether this branch is or was held here. */
     public boolean contains(BranchKey key) {
-        return find(key).isPresent() || votes.get(key).isPresent() || stopped.contains(key);
+        return find(key).isPresent() || ended.vote(key).isPresent() || ended.isStopped(key);
     }
 
     /** Returns the vote of the branch that is or was held under this key; empty if there is none. */
     public Optional<VoteOutcome> vote(BranchKey key) {
-        if (stopped.contains(key)) {
+        if (ended.isStopped(key)) {
             // A refusal would look permanent. Without a vote, the coordinators find the instance gone.
             throw new IllegalStateException("no vote is given, because " + HeldState.Stopped.REASON);
         }
         Optional<HeldTransaction> held = find(key);
-        return held.isPresent()
-                ? Optional.of(held.get().voteOnRequest())
-                : votes.get(key).map(CastVote::vote);
+        return held.isPresent() ? Optional.of(held.get().voteOnRequest()) : ended.vote(key);
     }
 
     /** Rolls back the branch if it is still held open, which is the only option after the decision. */
@@ -412,7 +373,7 @@ public final class HeldTransactions implements AutoCloseable {
     public void abortAll(TransactionId transaction, String reason) {
         // Under the lock, so that create either sees the reason or has made its branch visible.
         synchronized (this) {
-            endReasons.put(transaction, new HeldState.Aborted(reason));
+            ended.recordAbort(transaction, reason);
         }
         branchesOf(transaction).forEach(held -> held.abort(reason));
     }
@@ -424,7 +385,7 @@ public final class HeldTransactions implements AutoCloseable {
     public void onAbortOrder(BranchKey key) {
         // Under the lock, so that create either sees the order or has made its branch visible.
         synchronized (this) {
-            abortedCalls.put(key, true);
+            ended.recordAbortOrder(key);
         }
         branchesOf(key.transaction()).stream()
                 .filter(held ->
@@ -434,15 +395,12 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */
     public void fireCallbacks(BranchKey key, boolean committed) {
-        votes.get(key)
-                .ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
+        ended.fireCallbacks(key, committed);
     }
 
     /** Whether callbacks of its calls wait for its outcome. */
     public boolean hasPendingCallbacks(BranchKey key) {
-        return votes.get(key)
-                .filter(castVote -> castVote.deferred().stream().anyMatch(callbacks::hasPending))
-                .isPresent();
+        return ended.hasPendingCallbacks(key);
     }
 
     /** Lists the held branches that wait for a vote, so that an inquiry can find out whether they are decided. */
@@ -476,7 +434,7 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Accepts new transactions again, after a stop that was not followed by a shutdown. */
     public void resume() {
-        stopped.clear();
+        ended.forgetStopped();
         admission.resume();
     }
 

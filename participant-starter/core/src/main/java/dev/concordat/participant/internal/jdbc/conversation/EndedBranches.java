@@ -1,0 +1,112 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
+import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
+import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Remembers how the held branches of one database have ended, for repeated orders and late calls. Thread-safe. */
+final class EndedBranches {
+
+    private static final int MAX_CACHED = 10_000;
+    private static final Duration RETENTION = Duration.ofHours(1);
+
+    private final DeferredCallbacks callbacks;
+    private final ExpiringCache<BranchKey, CastVote> votes =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final ExpiringCache<TransactionId, HeldState.Ended> endReasons =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final ExpiringCache<BranchKey, Boolean> abortedCalls =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final Set<BranchKey> stopped = ConcurrentHashMap.newKeySet();
+
+    /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
+    private record CastVote(VoteOutcome vote, List<BranchKey> deferred) {}
+
+    EndedBranches(DeferredCallbacks callbacks) {
+        this.callbacks = callbacks;
+    }
+
+    /** Makes later calls of the transaction fail, unless the branch was abandoned. */
+    void recordEnd(BranchKey key, HeldState.Ended end) {
+        if (!(end instanceof HeldState.Abandoned)) {
+            endReasons.put(key.transaction(), end);
+        }
+        if (end instanceof HeldState.Stopped) {
+            stopped.add(key);
+        }
+    }
+
+    /** Makes later calls of the transaction fail, whether or not it has had a branch here. */
+    void recordAbort(TransactionId transaction, String reason) {
+        endReasons.put(transaction, new HeldState.Aborted(reason));
+    }
+
+    boolean hasEnded(TransactionId transaction) {
+        return endReasons.get(transaction).isPresent();
+    }
+
+    void requireNotEnded(TransactionId transaction) {
+        HeldState.Ended end = endReasons.get(transaction).orElse(null);
+        if (end instanceof HeldState.Stopped) {
+            throw BranchRefusedException.overloaded(transaction, end.reason(), null);
+        }
+        if (end instanceof HeldState.Deadlocked deadlocked) {
+            DeadlockVictims.markCurrentScope(transaction, deadlocked.cycle());
+        }
+        if (end != null) {
+            throw new BranchRefusedException(
+                    transaction, "its held transaction on this instance has ended: " + end.reason());
+        }
+    }
+
+    void recordAbortOrder(BranchKey key) {
+        abortedCalls.put(key, true);
+    }
+
+    /** Whether an abort order has named the scope's call. */
+    boolean isAborted(BranchScope scope) {
+        return scope.branches()
+                .ownBranch()
+                .map(scope::key)
+                .flatMap(abortedCalls::get)
+                .isPresent();
+    }
+
+    /** Whether a shutdown has rolled the branch back. */
+    boolean isStopped(BranchKey key) {
+        return stopped.contains(key);
+    }
+
+    void forgetStopped() {
+        stopped.clear();
+    }
+
+    void recordVote(BranchKey key, VoteOutcome vote, List<BranchKey> deferred) {
+        votes.put(key, new CastVote(vote, deferred));
+    }
+
+    Optional<VoteOutcome> vote(BranchKey key) {
+        return votes.get(key).map(CastVote::vote);
+    }
+
+    void fireCallbacks(BranchKey key, boolean committed) {
+        votes.get(key)
+                .ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
+    }
+
+    boolean hasPendingCallbacks(BranchKey key) {
+        return votes.get(key)
+                .filter(castVote -> castVote.deferred().stream().anyMatch(callbacks::hasPending))
+                .isPresent();
+    }
+}
