@@ -21,6 +21,7 @@ final class Differences {
             new Difference("The response has a `Content-Length`", Differences::isFraming),
             new Difference("A flush or a full buffer does not commit", Differences::isAfterFlush),
             new Difference("An exception replaces the response", Differences::isAfterException),
+            new Difference("An error status is sent even after", Differences::isAfterLateError),
             new Difference("A wrong declared length is corrected", Differences::isWrongLength),
             new Difference("A handler can use both the stream and the writer", Differences::isStreamAfterWriter),
             new Difference("Other invalid calls can succeed", Differences::isInvalidCall),
@@ -73,6 +74,14 @@ final class Differences {
     private static boolean isAfterException(Comparison run, Mismatch mismatch) {
         return run.follows(
                 mismatch, event -> event.is(Kind.THROW) && event.before().committed());
+    }
+
+    private static boolean isAfterLateError(Comparison run, Mismatch mismatch) {
+        return run.follows(
+                mismatch,
+                event -> event.is(Action.STATUS)
+                        && event.before().ended()
+                        && run.program().steps().get(event.position()).number() >= 400);
     }
 
     private static boolean isWrongLength(Comparison run, Mismatch mismatch) {

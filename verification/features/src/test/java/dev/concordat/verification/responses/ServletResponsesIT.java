@@ -87,7 +87,7 @@ class ServletResponsesIT {
                 "CONTENT_TYPE(application/pdf), ATTACHMENT(a.pdf), BYTES(2000000), RETURN_OBJECT()",
                 "CONTENT_TYPE(application/pdf), LENGTH(100), BYTES(100), RETURN_STRING()",
                 "CONTENT_TYPE(text/csv), TEXT(1), CLOSE(writer), RETURN_OBJECT()",
-                "BYTES(100), CLOSE(stream), STATUS(404), SET_HEADER(late)",
+                "BYTES(100), CLOSE(stream), STATUS(201), SET_HEADER(late)",
                 "SEND_ERROR(403), BYTES(100)",
                 "SEND_ERROR(403), RETURN_OBJECT()",
                 "BYTES(100), FORWARD(/object)",
@@ -123,6 +123,18 @@ class ServletResponsesIT {
             assertThat(unhandled.status() + " " + unhandled.body())
                     .as("%s", container)
                     .isEqualTo("500 error 500");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CLOSE(stream)", "TEXT(1), CLOSE(writer)", "LENGTH(1), BYTES(1)"})
+    void errorStatusAfterACompleteBodyIsSent(String body) {
+        for (Container container : Container.values()) {
+            Server server = servers.of(container).getLast();
+            Response response = server.runInTransaction(new Program("GET", Step.parse(body + ", STATUS(500)")))
+                    .response();
+
+            assertThat(response.status()).as("%s", container).isEqualTo(500);
         }
     }
 

@@ -70,9 +70,10 @@ final class GuardedResponse extends HttpServletResponseWrapper {
         }
     }
 
+    /** Allows an error after a close, because try-with-resources closes the body before a {@code catch} block reports the failure. */
     @Override
     public void setStatus(int status) {
-        if (acceptsHeaders()) {
+        if (acceptsHeaders() || (status >= SC_BAD_REQUEST && !ended && !isIncluding())) {
             super.setStatus(status);
         }
     }

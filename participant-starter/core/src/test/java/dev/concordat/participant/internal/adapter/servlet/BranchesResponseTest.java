@@ -96,13 +96,34 @@ class BranchesResponseTest {
     void closedResponseIgnoresTheHandlerButStillGetsTheBranchList() throws Exception {
         serve((received, response) -> {
             response.getOutputStream().close();
-            response.setStatus(404);
+            response.setStatus(202);
             response.setHeader("X-Late", "yes");
             assertThat(response.isCommitted()).isTrue();
         });
 
         assertThat(response.getStatus()).isEqualTo(200);
         assertThat(response.getHeaderNames()).contains(BranchesHeader.NAME).doesNotContain("X-Late");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 500})
+    void errorStatusFailsACallWhoseBodyIsClosed(int status) throws Exception {
+        serve((received, response) -> {
+            response.getWriter().append("half").close();
+            response.setStatus(status);
+        });
+
+        assertThat(response.getStatus()).isEqualTo(status);
+    }
+
+    @Test
+    void errorStatusDoesNotReplaceARedirect() throws Exception {
+        serve((received, response) -> {
+            response.sendRedirect("/next");
+            response.setStatus(500);
+        });
+
+        assertThat(response.getStatus()).isEqualTo(302);
     }
 
     @Test
