@@ -5,6 +5,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,8 @@ final class RandomClients {
             return new Command.DecideCommit(
                     id, list(id).stream().filter(RandomClients::mayCommit).toList());
         }
-        return new Command.DecideAbort(id, AbortReason.REQUESTED, null, list(id));
+        return new Command.DecideAbort(id, AbortReason.REQUESTED, null, list(id))
+                .withOrigin(new Origin("shop", "order"));
     }
 
     private static boolean mayCommit(BranchSpec branch) {
