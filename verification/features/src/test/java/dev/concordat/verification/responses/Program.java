@@ -1,6 +1,6 @@
 package dev.concordat.verification.responses;
 
-import dev.concordat.verification.responses.app.Step;
+import dev.concordat.verification.responses.app.HandlerStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The steps of a handler, and the HTTP method of its request. */
-record Program(String method, List<Step> steps) {
+record Program(String method, List<HandlerStep> steps) {
 
     /** Removes steps for as long as the program still fails. */
     Program shrink(Predicate<Program> fails) {
@@ -29,7 +29,7 @@ record Program(String method, List<Step> steps) {
     private List<Program> withoutOneStep() {
         return IntStream.range(0, steps.size())
                 .mapToObj(index -> {
-                    List<Step> rest = new ArrayList<>(steps);
+                    List<HandlerStep> rest = new ArrayList<>(steps);
                     rest.remove(index);
                     return new Program(method, rest);
                 })
@@ -38,6 +38,6 @@ record Program(String method, List<Step> steps) {
 
     @Override
     public String toString() {
-        return method + " " + Step.format(steps);
+        return method + " " + HandlerStep.format(steps);
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.verification.responses;
 
 import dev.concordat.verification.responses.app.Action;
-import dev.concordat.verification.responses.app.Step;
+import dev.concordat.verification.responses.app.HandlerStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,7 +26,7 @@ final class ProgramGenerator {
     };
 
     private final SplittableRandom random;
-    private final List<Step> steps = new ArrayList<>();
+    private final List<HandlerStep> steps = new ArrayList<>();
     private final boolean usesWriter;
 
     private ProgramGenerator(long seed) {
@@ -41,7 +41,7 @@ final class ProgramGenerator {
     private Program program() {
         repeat(3, () -> steps.add(header()));
         if (chance(15)) {
-            steps.add(Step.of(pick(Action.RETURN_RESOURCE, Action.RETURN_STREAM), size()));
+            steps.add(HandlerStep.of(pick(Action.RETURN_RESOURCE, Action.RETURN_STREAM), size()));
         } else {
             addBody();
             addEnding();
@@ -53,7 +53,7 @@ final class ProgramGenerator {
         if (chance(25)) {
             int size = size();
             int first = random.nextInt(size + 1);
-            steps.add(Step.of(pick(Action.LENGTH, Action.LENGTH_HEADER), size));
+            steps.add(HandlerStep.of(pick(Action.LENGTH, Action.LENGTH_HEADER), size));
             steps.add(write(first));
             steps.add(write(size - first));
         } else {
@@ -64,66 +64,68 @@ final class ProgramGenerator {
 
     private void addEnding() {
         if (chance(60)) {
-            steps.add(chance(60) ? Step.of(Action.CLOSE, output()) : chance(30) ? flush() : replacement());
+            steps.add(chance(60) ? HandlerStep.of(Action.CLOSE, output()) : chance(30) ? flush() : replacement());
             repeat(2, () -> steps.add(chance(50) ? write() : anyStep()));
         }
         if (chance(30)) {
-            steps.add(Step.of(pick(Action.RETURN_STRING, Action.RETURN_OBJECT), ""));
+            steps.add(HandlerStep.of(pick(Action.RETURN_STRING, Action.RETURN_OBJECT), ""));
         } else if (chance(10)) {
-            steps.add(Step.of(Action.THROW, pick("handled", "unhandled")));
+            steps.add(HandlerStep.of(Action.THROW, pick("handled", "unhandled")));
         }
     }
 
-    private Step anyStep() {
+    private HandlerStep anyStep() {
         return switch (random.nextInt(10)) {
             case 0, 1 -> flush();
-            case 2, 3 -> Step.of(pick(Action.RESET, Action.RESET_BUFFER), "");
-            case 4 -> chance(50) ? Step.of(Action.LENGTH, size()) : Step.of(pick(Action.BYTES, Action.TEXT), 1);
+            case 2, 3 -> HandlerStep.of(pick(Action.RESET, Action.RESET_BUFFER), "");
+            case 4 ->
+                chance(50) ? HandlerStep.of(Action.LENGTH, size()) : HandlerStep.of(pick(Action.BYTES, Action.TEXT), 1);
             default -> header();
         };
     }
 
-    private Step header() {
+    private HandlerStep header() {
         return switch (random.nextInt(10)) {
-            case 0 -> Step.of(Action.STATUS, pick(200, 201, 204, 304, 404, 503));
-            case 1, 2, 3 -> Step.of(Action.CONTENT_TYPE, pick(TYPES));
-            case 4 -> Step.of(Action.CONTENT_TYPE_HEADER, pick(TYPES));
-            case 5 -> Step.of(Action.CHARSET, pick("UTF-8", "ISO-8859-1", "UTF-16BE"));
-            case 6 -> Step.of(Action.LOCALE, pick("de-DE", "ja"));
-            case 7 -> Step.of(pick(Action.COOKIE, Action.ATTACHMENT, Action.DATE_HEADER), random.nextInt(100));
-            default -> Step.of(pick(Action.SET_HEADER, Action.ADD_HEADER, Action.INT_HEADER), random.nextInt(100));
+            case 0 -> HandlerStep.of(Action.STATUS, pick(200, 201, 204, 304, 404, 503));
+            case 1, 2, 3 -> HandlerStep.of(Action.CONTENT_TYPE, pick(TYPES));
+            case 4 -> HandlerStep.of(Action.CONTENT_TYPE_HEADER, pick(TYPES));
+            case 5 -> HandlerStep.of(Action.CHARSET, pick("UTF-8", "ISO-8859-1", "UTF-16BE"));
+            case 6 -> HandlerStep.of(Action.LOCALE, pick("de-DE", "ja"));
+            case 7 -> HandlerStep.of(pick(Action.COOKIE, Action.ATTACHMENT, Action.DATE_HEADER), random.nextInt(100));
+            default ->
+                HandlerStep.of(pick(Action.SET_HEADER, Action.ADD_HEADER, Action.INT_HEADER), random.nextInt(100));
         };
     }
 
-    private Step write() {
+    private HandlerStep write() {
         if (usesWriter) {
             return chance(50) ? text() : write(size());
         }
-        return chance(15) ? Step.of(Action.INCLUDE, "") : write(size());
+        return chance(15) ? HandlerStep.of(Action.INCLUDE, "") : write(size());
     }
 
-    private Step text() {
-        return chance(15) ? Step.of(Action.EMOJI, "") : Step.of(Action.TEXT, pick(1, 1, 1_000));
+    private HandlerStep text() {
+        return chance(15) ? HandlerStep.of(Action.EMOJI, "") : HandlerStep.of(Action.TEXT, pick(1, 1, 1_000));
     }
 
-    private Step write(int size) {
+    private HandlerStep write(int size) {
         if (usesWriter) {
-            return Step.of(pick(Action.CHARS, Action.CHARS_IN_PARTS), size);
+            return HandlerStep.of(pick(Action.CHARS, Action.CHARS_IN_PARTS), size);
         }
-        return Step.of(
+        return HandlerStep.of(
                 size < MEMORY_LIMIT / 8 && chance(20) ? Action.SINGLE_BYTES : pick(Action.BYTES, Action.BYTES_IN_PARTS),
                 size);
     }
 
-    private Step flush() {
-        return Step.of(Action.FLUSH, pick("buffer", output()));
+    private HandlerStep flush() {
+        return HandlerStep.of(Action.FLUSH, pick("buffer", output()));
     }
 
-    private Step replacement() {
+    private HandlerStep replacement() {
         return switch (random.nextInt(5)) {
-            case 0, 1 -> Step.of(Action.REDIRECT, pick("/text", "text?page=2", "http://localhost/text"));
-            case 2 -> Step.of(Action.FORWARD, pick("/text", "/object"));
-            default -> Step.of(Action.SEND_ERROR, pick(202, 403, 403, 500));
+            case 0, 1 -> HandlerStep.of(Action.REDIRECT, pick("/text", "text?page=2", "http://localhost/text"));
+            case 2 -> HandlerStep.of(Action.FORWARD, pick("/text", "/object"));
+            default -> HandlerStep.of(Action.SEND_ERROR, pick(202, 403, 403, 500));
         };
     }
 

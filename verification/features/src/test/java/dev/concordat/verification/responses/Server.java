@@ -3,8 +3,8 @@ package dev.concordat.verification.responses;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.responses.app.HandlerStep;
 import dev.concordat.verification.responses.app.Observation;
-import dev.concordat.verification.responses.app.Step;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -38,7 +38,7 @@ record Server(Container container, String defaults, int port) {
 
     private Result run(Program program, String headers) {
         Response response =
-                send(program.method(), "/run", "X-Steps: " + Step.format(program.steps()) + "\r\n" + headers);
+                send(program.method(), "/run", "X-Steps: " + HandlerStep.format(program.steps()) + "\r\n" + headers);
         Observation[] trace =
                 JsonMapper.shared().readValue(send("GET", "/trace", "").body(), Observation[].class);
         String failedSend =

@@ -3,7 +3,7 @@ package dev.concordat.verification.responses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.BranchesHeader;
-import dev.concordat.verification.responses.app.Step;
+import dev.concordat.verification.responses.app.HandlerStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -96,7 +96,7 @@ class ServletResponsesIT {
             })
     void commonHandlersSendTheSameResponse(String steps) {
         for (Container container : Container.values()) {
-            for (Comparison comparison : compare(new Program("GET", Step.parse(steps)), container)) {
+            for (Comparison comparison : compare(new Program("GET", HandlerStep.parse(steps)), container)) {
                 assertThat(hasSameResponse(comparison) && !fails(comparison))
                         .withFailMessage(() -> report(comparison) + "\n" + comparison.mismatches())
                         .isTrue();
@@ -112,9 +112,10 @@ class ServletResponsesIT {
     void handlerThatFailsAfterPartOfItsBodySendsAnError(String body) {
         for (Container container : Container.values()) {
             Server server = servers.of(container).getLast();
-            Response handled = server.runInTransaction(new Program("GET", Step.parse(body + ", THROW(handled)")))
+            Response handled = server.runInTransaction(new Program("GET", HandlerStep.parse(body + ", THROW(handled)")))
                     .response();
-            Response unhandled = server.runInTransaction(new Program("GET", Step.parse(body + ", THROW(unhandled)")))
+            Response unhandled = server.runInTransaction(
+                            new Program("GET", HandlerStep.parse(body + ", THROW(unhandled)")))
                     .response();
 
             assertThat(handled.status() + " " + handled.body())
@@ -131,7 +132,7 @@ class ServletResponsesIT {
     void errorStatusAfterACompleteBodyIsSent(String body) {
         for (Container container : Container.values()) {
             Server server = servers.of(container).getLast();
-            Response response = server.runInTransaction(new Program("GET", Step.parse(body + ", STATUS(500)")))
+            Response response = server.runInTransaction(new Program("GET", HandlerStep.parse(body + ", STATUS(500)")))
                     .response();
 
             assertThat(response.status()).as("%s", container).isEqualTo(500);

@@ -1,6 +1,6 @@
 package dev.concordat.verification.responses.app;
 
-/** What a {@link Step} does with the response. */
+/** What a {@link HandlerStep} does with the response. */
 public enum Action {
     STATUS(Kind.HEADER),
     CONTENT_TYPE(Kind.HEADER),

@@ -40,9 +40,9 @@ class ProgramController {
             @RequestHeader(name = "X-Steps", defaultValue = "") String program,
             HttpServletRequest request,
             HttpServletResponse response) {
-        List<Step> steps = Step.parse(program);
+        List<HandlerStep> steps = HandlerStep.parse(program);
         List<Observation> trace = new ArrayList<>();
-        Interpreter interpreter = new Interpreter(request, response);
+        HandlerInterpreter interpreter = new HandlerInterpreter(request, response);
         try {
             steps.forEach(step -> trace.add(interpreter.run(step)));
         } finally {
@@ -51,12 +51,12 @@ class ProgramController {
         return steps.isEmpty() ? null : result(steps.getLast());
     }
 
-    private @Nullable Object result(Step last) {
+    private @Nullable Object result(HandlerStep last) {
         return switch (last.action()) {
             case RETURN_STRING -> "returned";
             case RETURN_OBJECT -> object();
-            case RETURN_RESOURCE -> new ByteArrayResource(Interpreter.content(last.number()));
-            case RETURN_STREAM -> (StreamingResponseBody) out -> out.write(Interpreter.content(last.number()));
+            case RETURN_RESOURCE -> new ByteArrayResource(HandlerInterpreter.content(last.number()));
+            case RETURN_STREAM -> (StreamingResponseBody) out -> out.write(HandlerInterpreter.content(last.number()));
             case THROW ->
                 throw last.argument().equals("handled")
                         ? new BusinessException()
@@ -74,7 +74,7 @@ class ProgramController {
     /** Also serves as the readiness probe, because the actuator would slow the startup. */
     @RequestMapping({"/text", "/actuator/health/readiness"})
     String text() {
-        return Interpreter.INCLUDED;
+        return HandlerInterpreter.INCLUDED;
     }
 
     @RequestMapping("/failed-send")

@@ -5,25 +5,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One statement of a handler. */
-public record Step(Action action, String argument) {
+public record HandlerStep(Action action, String argument) {
 
     private static final String SEPARATOR = ", ";
 
-    public static Step of(Action action, Object argument) {
-        return new Step(action, argument.toString());
+    public static HandlerStep of(Action action, Object argument) {
+        return new HandlerStep(action, argument.toString());
     }
 
     /** Reads the result of {@link #format}. */
-    public static List<Step> parse(String steps) {
+    public static List<HandlerStep> parse(String steps) {
         return Stream.of(steps.split(SEPARATOR))
                 .filter(step -> !step.isEmpty())
                 .map(step -> step.split("[()]", -1))
-                .map(parts -> new Step(Action.valueOf(parts[0]), parts[1]))
+                .map(parts -> new HandlerStep(Action.valueOf(parts[0]), parts[1]))
                 .toList();
     }
 
-    public static String format(List<Step> steps) {
-        return steps.stream().map(Step::toString).collect(Collectors.joining(SEPARATOR));
+    public static String format(List<HandlerStep> steps) {
+        return steps.stream().map(HandlerStep::toString).collect(Collectors.joining(SEPARATOR));
     }
 
     public int number() {

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** Applies steps to a response, and observes it after each. */
-final class Interpreter {
+final class HandlerInterpreter {
 
     static final String INCLUDED = "included";
 
@@ -27,7 +27,7 @@ final class Interpreter {
     private boolean ended;
     private boolean hasWriter;
 
-    Interpreter(HttpServletRequest request, HttpServletResponse response) {
+    HandlerInterpreter(HttpServletRequest request, HttpServletResponse response) {
         this.request = request;
         this.response = response;
     }
@@ -41,7 +41,7 @@ final class Interpreter {
         return content;
     }
 
-    Observation run(Step step) {
+    Observation run(HandlerStep step) {
         String exception = "";
         try {
             apply(step);
@@ -61,7 +61,7 @@ final class Interpreter {
                 ended);
     }
 
-    private void apply(Step step) throws IOException, ServletException {
+    private void apply(HandlerStep step) throws IOException, ServletException {
         String argument = step.argument();
         switch (step.action()) {
             case STATUS -> response.setStatus(step.number());
@@ -124,7 +124,7 @@ final class Interpreter {
         declared = -1;
     }
 
-    private void declare(Step step, Runnable declaration) {
+    private void declare(HandlerStep step, Runnable declaration) {
         boolean tooLate = response.isCommitted();
         declaration.run();
         declared = tooLate ? declared : step.number();
