@@ -426,11 +426,12 @@ paths:
         required: true
       responses:
         "200":
-          description: the reported transactions that were aborted for silence
+          description: the reported transactions that were aborted on request or for
+            silence
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/SilentAborts"
+                $ref: "#/components/schemas/ReportedAborts"
         default:
           description: a problem; its type ends in the slug
           content:
@@ -3120,6 +3121,25 @@ components:
           type: boolean
       required:
       - needed
+    ReportedAborts:
+      type: object
+      examples:
+      - aborted:
+        - 01KJMJ4M00VXZNTR5PDC2SC1VT
+        silent:
+        - 01KJMJ4M00VXZNTR5PDC2SC1VT
+      properties:
+        aborted:
+          type: array
+          items:
+            type: string
+        silent:
+          type: array
+          items:
+            type: string
+      required:
+      - aborted
+      - silent
     ReportedTransaction:
       type: object
       examples:
@@ -3279,18 +3299,6 @@ components:
       - standby
       examples:
       - voter
-    SilentAborts:
-      type: object
-      examples:
-      - aborted:
-        - 01KJMJ4M00VXZNTR5PDC2SC1VT
-      properties:
-        aborted:
-          type: array
-          items:
-            type: string
-      required:
-      - aborted
     SnapshotView:
       type: object
       examples:

@@ -4,6 +4,7 @@
 fields:
   aborted: &transaction 01KJMJ4M00VXZNTR5PDC2SC1VT
   transaction: *transaction
+  silent: *transaction
   victim: *transaction
   branch: "1"
   participant: bank-a

@@ -6,7 +6,7 @@ import dev.concordat.coordinator.log.TypedRelay;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.Proposer;
-import dev.concordat.protocol.internal.HeartbeatReport.SilentAborts;
+import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class HeartbeatConfiguration {
                 new TypedRelay<>(
                         shared.of(SharedRelay.Topic.HEARTBEATS),
                         new TypedRelay.Format<>(
-                                new JsonMapper(), RelayedReport.class, SilentAborts.class, RELAY_TIMEOUT),
+                                new JsonMapper(), RelayedReport.class, ReportedAborts.class, RELAY_TIMEOUT),
                         feed::isLeader,
                         detector::receive));
     }

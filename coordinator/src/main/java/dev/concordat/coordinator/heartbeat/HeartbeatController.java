@@ -33,8 +33,10 @@ final class HeartbeatController {
             summary = "Send heartbeats, and report the transactions that an instance holds",
             description = "Send it to every node twice a second while there are transactions older than a second. The"
                     + " leader aborts a transaction that holds something and has had no heartbeat for its timeout.")
-    @ApiResponse(responseCode = "200", description = "the reported transactions that were aborted for silence")
-    HeartbeatReport.SilentAborts report(@RequestBody HeartbeatReport report, HttpServletRequest http) {
+    @ApiResponse(
+            responseCode = "200",
+            description = "the reported transactions that were aborted on request or for silence")
+    HeartbeatReport.ReportedAborts report(@RequestBody HeartbeatReport report, HttpServletRequest http) {
         return relay.send(report, Objects.requireNonNullElse(Callers.of(http).principal(), Header.ANONYMOUS))
                 .orElseThrow(() -> Problem.UNAVAILABLE.because(
                         "No leader could be reached, so the report had no effect: send it to another node."));

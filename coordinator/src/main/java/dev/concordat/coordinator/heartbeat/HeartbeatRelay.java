@@ -8,7 +8,7 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Header;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.HeartbeatReport;
-import dev.concordat.protocol.internal.HeartbeatReport.SilentAborts;
+import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
 import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,22 +31,22 @@ public final class HeartbeatRelay {
     private static final HeartbeatReport EMPTY = new HeartbeatReport(List.of(), List.of());
 
     private final ReplicatedLog log;
-    private final TypedRelay<RelayedReport, SilentAborts> leader;
+    private final TypedRelay<RelayedReport, ReportedAborts> leader;
     private final Map<Locker, LockRequest> lockRequests = new ConcurrentHashMap<>();
 
     private record Locker(TransactionId transaction, String principal) {}
 
     private record LockRequest(HeartbeatTerms terms, long nanos) {}
 
-    HeartbeatRelay(ReplicatedLog log, TypedRelay<RelayedReport, SilentAborts> leader) {
+    HeartbeatRelay(ReplicatedLog log, TypedRelay<RelayedReport, ReportedAborts> leader) {
         this.log = log;
         this.leader = leader;
     }
 
     /** Returns the leader's response; empty if it cannot be reached. The report is dropped while some node is of an older version. */
-    Optional<SilentAborts> send(HeartbeatReport report, String principal) {
+    Optional<ReportedAborts> send(HeartbeatReport report, String principal) {
         return log.applied().nodes().level() < FeatureLevels.HEARTBEATS
-                ? Optional.of(new SilentAborts(List.of()))
+                ? Optional.of(ReportedAborts.NONE)
                 : leader.send(new RelayedReport(log.status().node(), principal, report));
     }
 

@@ -11,7 +11,7 @@ import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.HeartbeatReport;
-import dev.concordat.protocol.internal.HeartbeatReport.SilentAborts;
+import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
 import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,8 +23,13 @@ import org.slf4j.LoggerFactory;
 final class SilenceDetector {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SilenceDetector.class);
-    private static final String DETAIL_PREFIX =
-            AbortReason.DEADLINE_PASSED.wireName() + ": " + HeartbeatTerms.SILENT_PREFIX;
+    private static final String SILENT = AbortReason.DEADLINE_PASSED.wireName() + ": " + HeartbeatTerms.SILENT_PREFIX;
+
+    /**
+     * The order for a lost call may reach another instance than its holder, so holders receive these aborts too. A deadlock's
+     * victim must receive its cycle instead.
+     */
+    private static final String REQUESTED = AbortReason.REQUESTED.wireName();
 
     private final ReplicatedLog log;
     private final Proposer proposer;
@@ -36,25 +41,30 @@ final class SilenceDetector {
         this.proposer = proposer;
     }
 
-    SilentAborts receive(RelayedReport relayed) {
+    ReportedAborts receive(RelayedReport relayed) {
         HeartbeatReport report = relayed.report();
         synchronized (rule) {
             long now = System.nanoTime();
             rule.onRelay(relayed.node(), now);
             rule.onReport(report, relayed.principal(), now);
         }
-        return new SilentAborts(Stream.concat(report.running().stream(), report.held().stream())
+        List<String> aborted = Stream.concat(report.running().stream(), report.held().stream())
                 .map(HeartbeatReport.ReportedTransaction::transaction)
-                .filter(this::isAbortedForSilence)
+                .filter(transaction -> isAborted(transaction, REQUESTED) || isAborted(transaction, SILENT))
                 .distinct()
-                .toList());
+                .toList();
+        return new ReportedAborts(
+                aborted,
+                aborted.stream()
+                        .filter(transaction -> isAborted(transaction, SILENT))
+                        .toList());
     }
 
-    private boolean isAbortedForSilence(String transaction) {
+    private boolean isAborted(String transaction, String detailPrefix) {
         return log.applied().table().find(TransactionId.parse(transaction)) instanceof Decided decided
                 && decided.timeline().events().stream()
                         .anyMatch(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED
-                                && String.valueOf(event.detail()).startsWith(DETAIL_PREFIX));
+                                && String.valueOf(event.detail()).startsWith(detailPrefix));
     }
 
     void check() {

@@ -77,7 +77,7 @@ class HeartbeatApiTest {
             report(healthyEntry, "");
             return report("", healthyEntry + "," + entry(held, "PT6S"))
                             .json()
-                            .path("aborted")
+                            .path("silent")
                             .toString()
                             .contains(held.value())
                     && next().get("/v1/locks/" + locking).status() == 404;
@@ -102,6 +102,31 @@ class HeartbeatApiTest {
                         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                         .sum())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void holderReceivesARequestedAbortButNotThatOfADeadlocksVictim() {
+        TransactionId lost = nodes.getFirst().newId();
+        TransactionId victim = nodes.getFirst().newId();
+        abort(lost, "lost-call: a call got no response");
+        String expected = "{\"aborted\":[\"" + lost + "\"],\"silent\":[]}";
+        // Until the cluster has raised its level, it knows neither reports nor deadlocks.
+        await().atMost(LIMIT)
+                .until(() -> report("", entry(lost, "PT1H")).json().toString().equals(expected));
+
+        abort(victim, "deadlock: a cycle");
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(report("", entry(lost, "PT1H") + "," + entry(victim, "PT1H"))
+                                .json())
+                        .hasToString(expected));
+    }
+
+    private void abort(TransactionId id, String reason) {
+        await().atMost(LIMIT)
+                .until(() -> next().post("/v1/transactions/" + id + "/abort", "{\"reason\":\"" + reason + "\"}")
+                                .status()
+                        == 200);
     }
 
     @Test

@@ -53,7 +53,11 @@ public record HeartbeatReport(List<ReportedTransaction> running, List<ReportedTr
     /**
      * The response to a report.
      *
-     * @param aborted the reported transactions that were aborted because their initiator was silent
+     * @param aborted the reported transactions that were aborted on request or for silence. Their holders roll back
+     * @param silent those of them that were aborted because their initiator was silent
      */
-    public record SilentAborts(List<String> aborted) {}
+    public record ReportedAborts(List<String> aborted, List<String> silent) {
+
+        public static final ReportedAborts NONE = new ReportedAborts(List.of(), List.of());
+    }
 }

@@ -2,7 +2,9 @@ package dev.concordat.participant.internal.coordinator.client;
 
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.internal.HeartbeatReport;
+import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
 import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,9 +33,9 @@ public final class HeartbeatClient {
     /**
      * Sends the report to every node without blocking, so that a failed node delays no heartbeat.
      *
-     * @param onAborted receives each node's list of the reported transactions that were aborted for silence
+     * @param onAborted receives each node's response, which is empty after a failure
      */
-    public void broadcast(HeartbeatReport report, Consumer<List<String>> onAborted) {
+    public void broadcast(HeartbeatReport report, Consumer<ReportedAborts> onAborted) {
         transport.broadcast(
                 HeartbeatReport.PATH, Json.wire().write(report), TIMEOUT, result -> onAborted.accept(aborted(result)));
     }
@@ -42,16 +44,19 @@ public final class HeartbeatClient {
     public boolean isAbortedForSilence(HeartbeatReport.ReportedTransaction running) {
         String body = Json.wire().write(new HeartbeatReport(List.of(running), List.of()));
         return aborted(transport.send("POST", HeartbeatReport.PATH, body, QUERY_BUDGET))
+                .silent()
                 .contains(running.transaction());
     }
 
-    private static List<String> aborted(RequestResult result) {
-        return result instanceof RequestResult.Responded response && response.status() == OK
-                ? ResponseBodies.tree(response.body())
-                        .path("aborted")
-                        .valueStream()
-                        .map(id -> id.asString(""))
-                        .toList()
-                : List.of();
+    private static ReportedAborts aborted(RequestResult result) {
+        if (!(result instanceof RequestResult.Responded response) || response.status() != OK) {
+            return ReportedAborts.NONE;
+        }
+        JsonValue body = ResponseBodies.tree(response.body());
+        return new ReportedAborts(ids(body.path("aborted")), ids(body.path("silent")));
+    }
+
+    private static List<String> ids(JsonValue list) {
+        return list.valueStream().map(id -> id.asString("")).toList();
     }
 }

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.HeartbeatReport;
+import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
 import dev.concordat.protocol.internal.HeartbeatReport.ReportedTransaction;
 import dev.concordat.protocol.internal.Origin;
 import java.util.HashMap;
@@ -73,7 +74,7 @@ public final class HeartbeatSender implements AutoCloseable {
                 announced,
                 HeartbeatReport.MAX_RUNNING,
                 scope -> null,
-                (client, page) -> client.broadcast(new HeartbeatReport(page, List.of()), aborted -> {}));
+                (client, page) -> client.broadcast(new HeartbeatReport(page, List.of()), aborts -> {}));
     }
 
     /** Includes waiting calls, which would otherwise take over a dead initiator's rows for another heartbeat timeout. */
@@ -85,7 +86,7 @@ public final class HeartbeatSender implements AutoCloseable {
                 HeartbeatReport.MAX_HELD,
                 scope -> scope.begunBy().toWire(),
                 (client, page) ->
-                        client.broadcast(new HeartbeatReport(List.of(), page), aborted -> rollBack(page, aborted)));
+                        client.broadcast(new HeartbeatReport(List.of(), page), aborts -> rollBack(page, aborts)));
     }
 
     /** Passes the slow transactions with heartbeat terms to {@code send}, grouped by their cluster. */
@@ -109,12 +110,18 @@ public final class HeartbeatSender implements AutoCloseable {
         });
     }
 
-    /** The abort lists no branches, so they would otherwise wait for the next inquiry. */
-    private void rollBack(List<ReportedTransaction> held, List<String> aborted) {
+    /**
+     * The branches would otherwise wait for an inquiry: an abort for silence lists none, and the order for a lost call may have gone
+     * to another instance.
+     */
+    private void rollBack(List<ReportedTransaction> held, ReportedAborts aborts) {
         held.stream()
-                .filter(entry -> aborted.contains(entry.transaction()))
+                .filter(entry -> aborts.aborted().contains(entry.transaction()))
                 .forEach(entry -> databases.abortHeld(
-                        TransactionId.parse(entry.transaction()), entry.terms().describeSilence()));
+                        TransactionId.parse(entry.transaction()),
+                        aborts.silent().contains(entry.transaction())
+                                ? entry.terms().describeSilence()
+                                : "it is aborted"));
     }
 
     @Override

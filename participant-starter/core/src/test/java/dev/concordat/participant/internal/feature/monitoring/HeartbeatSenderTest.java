@@ -17,6 +17,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.HeartbeatReport;
+import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
 import dev.concordat.protocol.internal.HeartbeatReport.ReportedTransaction;
 import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.time.Duration;
@@ -46,7 +47,8 @@ class HeartbeatSenderTest {
     HeartbeatSenderTest() {
         HeartbeatClient heartbeats = mock();
         doAnswer(call -> {
-                    call.<Consumer<List<String>>>getArgument(1).accept(abortedAtCoordinators);
+                    call.<Consumer<ReportedAborts>>getArgument(1)
+                            .accept(new ReportedAborts(abortedAtCoordinators, List.of()));
                     return sent.add(call.getArgument(0));
                 })
                 .when(heartbeats)
