@@ -30,11 +30,9 @@ class BankConfiguration {
         return new Banks(clients);
     }
 
-    /** Sizes the pool for bursts and disables automatic retries, because a branch must run at most once. */
+    /** Disables automatic retries, because a branch must run at most once. */
     @Bean
-    ClientHttpRequestFactoryBuilderCustomizer<HttpComponentsClientHttpRequestFactoryBuilder> wideConnectionPool() {
-        return builder -> builder.withConnectionManagerCustomizer(
-                        pool -> pool.setMaxConnPerRoute(64).setMaxConnTotal(128))
-                .withHttpClientCustomizer(client -> client.disableAutomaticRetries());
+    ClientHttpRequestFactoryBuilderCustomizer<HttpComponentsClientHttpRequestFactoryBuilder> withoutRetries() {
+        return builder -> builder.withHttpClientCustomizer(client -> client.disableAutomaticRetries());
     }
 }
