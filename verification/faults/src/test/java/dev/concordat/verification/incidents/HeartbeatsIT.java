@@ -16,7 +16,9 @@ import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
+import dev.concordat.verification.support.TcpRelay;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Freezes and kills an initiator whose timeout outlasts the test, with three coordinators and signed contexts. {@code
+ * Freezes, cuts off and kills an initiator whose timeout outlasts the test, with three coordinators and signed contexts. {@code
  * -Dheartbeats.nodes=1} uses one coordinator.
  */
 @Tag("long")
@@ -51,9 +53,13 @@ class HeartbeatsIT {
     private final Database stockRows = withItems(SharedServers.shared().createDatabase("heartbeat_stock"));
     private ProcessReaper reaper;
     private List<JavaProcess> nodes;
+    private List<TcpRelay> relays;
     private ScriptServices services;
     private JavaProcess orders;
     private JavaProcess stock;
+
+    /** Until this completes, the network delays everything between the initiator and the coordinators. */
+    private volatile CompletableFuture<Boolean> connected = CompletableFuture.completedFuture(true);
 
     @BeforeAll
     void start(@TempDir Path data) throws IOException {
@@ -66,21 +72,40 @@ class HeartbeatsIT {
                         .start(node.withOwnUrl(), Path.of("target/site-logs", node.name() + ".log"), reaper))
                 .toList();
         services = new ScriptServices(null, nodes.getFirst().url());
-        Map<String, String> settings = Map.of(
+        relays = nodes.stream().map(this::relayTo).toList();
+        orders = services.start(orderRows, settings(relays.stream().map(TcpRelay::url)));
+        stock = services.start(stockRows, settings(nodes.stream().map(JavaProcess::url)));
+        Stream.concat(nodes.stream(), Stream.of(orders, stock)).forEach(ServiceProcess::awaitReady);
+    }
+
+    private TcpRelay relayTo(JavaProcess node) {
+        return TcpRelay.to(TcpRelay.addressOf(node.url()), connection -> new TcpRelay.Hook() {
+            @Override
+            public boolean onRequest(byte[] chunk) {
+                return connected.join();
+            }
+
+            @Override
+            public boolean onResponse(byte[] chunk) {
+                return connected.join();
+            }
+        });
+    }
+
+    private static Map<String, String> settings(Stream<URI> coordinators) {
+        return Map.of(
                 "concordat.timeout",
                 "20m",
                 "concordat.one-phase-commit",
                 "true",
                 "concordat.coordinator.urls",
-                nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")));
-        orders = services.start(orderRows, settings);
-        stock = services.start(stockRows, settings);
-        Stream.concat(nodes.stream(), Stream.of(orders, stock)).forEach(ServiceProcess::awaitReady);
+                coordinators.map(URI::toString).collect(Collectors.joining(",")));
     }
 
     @AfterAll
     void stop() {
         services.close();
+        relays.forEach(TcpRelay::close);
         reaper.close();
     }
 
@@ -128,6 +153,27 @@ class HeartbeatsIT {
 
     @Test
     @Order(3)
+    void cutOffInitiatorLosesItsCalleesRowsAndItsLocksAndCannotCommitAfterwards() {
+        CompletableFuture<String> calling = services.run(orders, "pay", "write 7", call(stock.url(), 7), "pause");
+        CompletableFuture<String> locking = services.run(orders, "count", "lock isolated", "write 8", "pause");
+        services.awaitPaused(orders, 2);
+
+        connected = new CompletableFuture<>();
+        try {
+            awaitFree("isolated", 7);
+        } finally {
+            connected.complete(true);
+        }
+
+        services.resume(orders, 2);
+        assertThat(List.of(calling.join(), locking.join()))
+                .allSatisfy(result -> assertThat(result).contains("deadline-passed", "concordat.heartbeat-timeout"));
+        assertThat(List.of(writes(orderRows, 7), writes(orderRows, 8), writes(stockRows, 7)))
+                .containsOnly(0);
+    }
+
+    @Test
+    @Order(4)
     void killedInitiatorLosesItsCalleesRowsAndItsLocks() {
         var unusedCaller = services.run(orders, "pay", "write 6", call(stock.url(), 6), "pause");
         var unusedLocker = services.run(orders, "count", "lock killed", "pause");
