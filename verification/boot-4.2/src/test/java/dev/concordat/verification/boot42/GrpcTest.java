@@ -52,10 +52,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -277,6 +280,23 @@ class GrpcTest {
     void theCommitWaitsForAnAsynchronousCallAndItsCallback() {
         commit(() -> start("first", () -> call(channel, "second")));
         assertThat(items()).containsExactlyInAnyOrder("first", "second");
+    }
+
+    @Test
+    void transactionsThatUpdateOneRowAndCallAgainAllCommit() {
+        jdbc.sql("insert into items values ('')").update();
+        ExecutorService callers = Executors.newCachedThreadPool();
+        try {
+            Stream.generate(() -> CompletableFuture.runAsync(
+                            () -> commit(() -> List.of("sell", "sell").forEach(request -> call(channel, request))),
+                            callers))
+                    .limit(32)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        } finally {
+            callers.shutdownNow();
+        }
+        assertThat(items()).containsExactly("+".repeat(64));
     }
 
     @Test

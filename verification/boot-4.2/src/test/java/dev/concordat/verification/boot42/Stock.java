@@ -100,6 +100,10 @@ class Stock implements BindableService {
                 respond(response, local.execute(status -> jdbc.sql("select count(*) from items")
                         .query(String.class)
                         .single()));
+            case "sell" -> {
+                jdbc.sql("update items set name = name || '+'").update();
+                respond(response, "sold");
+            }
             case "async" -> executor.execute(add);
             case "ping" -> respond(response, "pong");
             case "endless" -> response.onNext("first");

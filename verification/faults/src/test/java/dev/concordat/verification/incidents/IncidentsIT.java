@@ -148,6 +148,25 @@ class IncidentsIT {
         }
     }
 
+    /** Each transaction begins at one instance, so the other forwards both the calls that wait for the row and those of its holder. */
+    @Test
+    void transactionsOnOneRowAllCommitThroughForwardedCalls() {
+        JavaProcess sibling = services.start(stockRows, Map.of());
+        try {
+            ServiceProcess.awaitReady(sibling);
+            String hot = call(sibling.url(), 4);
+
+            List<CompletableFuture<String>> results = IntStream.range(300, 332)
+                    .mapToObj(row -> services.run(orders, "hot", call(stock.url(), row), hot, hot))
+                    .toList();
+
+            assertThat(results).map(CompletableFuture::join).containsOnly(COMMITTED);
+            await().atMost(LIMIT).until(() -> writes(stockRows, 4) == 2 * results.size());
+        } finally {
+            sibling.stop();
+        }
+    }
+
     /** Several methods take the spare places too, which leaves the fewest for the calls. Needs a machine without other load. */
     @Test
     @Tag("exhaustive")

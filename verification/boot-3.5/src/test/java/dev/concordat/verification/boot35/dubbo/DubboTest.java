@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -177,6 +178,24 @@ class DubboTest {
                 stock,
                 "first",
                 "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void transactionsThatUpdateOneRowAndCallAgainAllCommit(String protocol) {
+        Stock remote = shop.refer(stock.url(protocol));
+        stock.bean(JdbcClient.class).sql("insert into items values ('')").update();
+        ExecutorService callers = Executors.newCachedThreadPool();
+        try {
+            Stream.generate(() -> CompletableFuture.runAsync(
+                            () -> commit(DEFAULTS, () -> List.of("sell", "sell").forEach(remote::add)), callers))
+                    .limit(32)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        } finally {
+            callers.shutdownNow();
+        }
+        assertThat(items(stock)).containsExactly("+".repeat(64));
     }
 
     @Test

@@ -66,6 +66,7 @@ public class StockService implements Stock {
                     insert(request);
                 }));
             }
+            case "sell" -> jdbc.sql("update items set name = name || '+'").update();
             case "refused" -> jdbc.sql("commit").update();
             case "thrown", "hidden" -> {
                 insert(request);
