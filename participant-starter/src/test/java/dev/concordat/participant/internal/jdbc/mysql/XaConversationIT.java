@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 
 /** Tests transactions that are held open between calls, with each driver. */
@@ -154,7 +155,21 @@ class XaConversationIT {
 
         assertThat(fixture.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
 
-        assertThat(slow).failsWithin(Duration.ofSeconds(60)).withThrowableOfType(ExecutionException.class);
+        assertThat(slow)
+                .failsWithin(Duration.ofSeconds(60))
+                .withThrowableOfType(ExecutionException.class)
+                .withStackTraceContaining("cannot continue: it is aborted");
         assertThat(fixture.send(Order.COMMIT, fixture.prepare("a"))).isEqualTo(CommitResult.DONE);
+    }
+
+    @Test
+    void statementAfterAnAbortFailsWithTheReasonInItsStackTrace() {
+        assertThatThrownBy(() -> call("1", () -> {
+                    fixture.write("a");
+                    assertThat(fixture.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
+                    fixture.jdbc.update("insert into note (text) values (?)", "b");
+                }))
+                .isInstanceOf(DataAccessException.class)
+                .hasStackTraceContaining(key.transaction() + ": the local transaction that branch 1 holds open");
     }
 }

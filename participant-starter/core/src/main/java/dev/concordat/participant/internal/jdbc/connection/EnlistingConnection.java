@@ -338,6 +338,9 @@ public final class EnlistingConnection extends InterceptingConnection implements
             }
             return InterceptingStatement.wrap(type, this, interceptor, statement, sql, recipeOf(statement, factory));
         } catch (SQLException e) {
+            if (transaction.branch() instanceof HeldWork work) {
+                work.explainIfEnded(e);
+            }
             throw JdbcCalls.recordIfDisconnected(e);
         }
     }

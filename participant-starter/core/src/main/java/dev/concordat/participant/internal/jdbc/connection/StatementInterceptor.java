@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
@@ -175,6 +176,9 @@ final class StatementInterceptor {
         if (current == null) {
             transaction.snapshot().onStatementFailure(e);
             return unenlisted.onStatementFailure(e);
+        }
+        if (current instanceof HeldWork work) {
+            work.explainIfEnded(e);
         }
         Exception translated = current.openBranch().translateFailure(e);
         if (!FailureSummary.followsEarlierFailure(translated)) {

@@ -251,6 +251,16 @@ public final class HeldWork extends LocalBranch {
         return !held.hasEnded() && super.hasEnded();
     }
 
+    /**
+     * Adds the reason to the failure of a statement that a rollback has cancelled, or left without its connection. The failure keeps
+     * its class and SQLSTATE, which applications rely on.
+     */
+    public void explainIfEnded(SQLException failure) {
+        if (held.hasEnded()) {
+            failure.addSuppressed(held.conversation().refusal());
+        }
+    }
+
     @Override
     public BranchRefusedException onEndedExternally() {
         if (held.hasEnded()) {
