@@ -12,6 +12,7 @@ import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
+import java.lang.module.ModuleDescriptor.Version;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,7 +228,7 @@ class ReleasedVersionsIT {
                     awaitValue(counters, ++commits);
                 }
             }
-            if (prefix.equals("upgraded") && version.compareTo(FIRST_WITH_RECEIPTS) >= 0) {
+            if (prefix.equals("upgraded") && !isBefore(version, FIRST_WITH_RECEIPTS)) {
                 JavaProcess sibling = start(current, counters.getFirst(), coordinator);
                 ServiceProcess.awaitReady(sibling);
                 assertPlainCallerWorks(version, coordinator, older, sibling, newer);
@@ -247,7 +248,7 @@ class ReleasedVersionsIT {
             String version, URI coordinator, JavaProcess older, JavaProcess sibling, JavaProcess newer) {
         PlainCaller caller = PlainCaller.begin(coordinator);
 
-        if (version.compareTo(LAST_WITHOUT_TICKETS) <= 0) {
+        if (!isBefore(LAST_WITHOUT_TICKETS, version)) {
             assertThat(caller.call(older.url() + "/increment").status()).isEqualTo(400);
         }
         assertThat(List.of(
@@ -258,6 +259,11 @@ class ReleasedVersionsIT {
                         caller.commit(3)))
                 .allSatisfy(response ->
                         assertThat(response.status()).as(response.body()).isEqualTo(200));
+    }
+
+    /** Compares the parts as numbers, so that 0.9 is before 0.10. */
+    private static boolean isBefore(String version, String other) {
+        return Version.parse(version).compareTo(Version.parse(other)) < 0;
     }
 
     /** Starts a service with a long grace period, so that recovery cannot hide an undelivered phase two. */
