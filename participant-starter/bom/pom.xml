@@ -6,7 +6,7 @@
   <!-- No parent: importing this must not change the versions that an application's Spring Boot manages. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: BOM</name>
   <description>Versions of the Concordat artifacts that applications use</description>
@@ -106,6 +106,7 @@
                 <release version="0.7.0"/>
                 <release version="0.8.0"/>
                 <release version="0.9.0"/>
+                <release version="0.10.0"/>
               </target>
             </configuration>
           </execution>

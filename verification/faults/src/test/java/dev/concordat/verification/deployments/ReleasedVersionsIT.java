@@ -52,7 +52,7 @@ class ReleasedVersionsIT {
     private static final String LAST_WITHOUT_TICKETS = "0.7";
 
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "0.9").split(","));
+        return Stream.of(System.getProperty("releases", "0.10").split(","));
     }
 
     @ParameterizedTest
