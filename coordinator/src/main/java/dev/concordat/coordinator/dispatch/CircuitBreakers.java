@@ -88,6 +88,14 @@ final class CircuitBreakers {
         }
     }
 
+    /** Closes the circuit, and forgets the results of earlier calls. */
+    void reset(CallTarget callTarget) {
+        CircuitBreaker existing = find(callTarget);
+        if (existing != null) {
+            existing.reset();
+        }
+    }
+
     CircuitState stateOf(CallTarget callTarget) {
         CircuitBreaker existing = find(callTarget);
         if (existing == null) {

@@ -111,10 +111,16 @@ final class DeliveryPlan {
         }
     }
 
-    /** Makes all of a participant's deliveries due, because one of its instances came up. */
-    void onInstanceUp(ParticipantName participant, long now) {
-        TargetQueue queue = queues.get(new CallTarget(participant, null));
+    /**
+     * Closes a participant's circuit and makes all of its deliveries due, because an instance came up at this address. A
+     * probe would not do: it could go to a dead instance that still has its lease, or be waiting for one already.
+     */
+    void onInstanceUp(ParticipantName participant, String address, long now) {
+        CallTarget callTarget = new CallTarget(participant, null);
+        circuitBreakers.reset(callTarget);
+        TargetQueue queue = queues.get(callTarget);
         if (queue != null) {
+            queue.instanceSelector.recordSuccess(address);
             queue.retryAllNow(now);
             reschedule(queue, now);
         }

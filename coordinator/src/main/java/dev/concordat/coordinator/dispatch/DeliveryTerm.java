@@ -58,7 +58,7 @@ final class DeliveryTerm {
             case Effect.ParticipantUnreachable reported -> {}
             case Effect.ParticipantReachable reported -> {}
             case Effect.OperatorActed acted -> {}
-            case Effect.InstanceUp up -> plan.onInstanceUp(up.participant(), now);
+            case Effect.InstanceUp up -> plan.onInstanceUp(up.participant(), up.address(), now);
         }
     }
 

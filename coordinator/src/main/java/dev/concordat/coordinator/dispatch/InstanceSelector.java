@@ -87,8 +87,4 @@ final class InstanceSelector {
     void recordSuccess(String url) {
         skippedUntil.remove(url);
     }
-
-    void reset() {
-        skippedUntil.clear();
-    }
 }

@@ -249,8 +249,7 @@ final class TargetQueue {
 
     /** Makes all branches due and resets their back-off. */
     void retryAllNow(long now) {
-        instanceSelector.reset();
-        allowProbe();
+        blockedUntil = 0;
         // Reinsert only the branches that are not due. Re-sorting a million due ones would block all delivery for
         // seconds.
         List<PendingDelivery> notDue = new ArrayList<>();

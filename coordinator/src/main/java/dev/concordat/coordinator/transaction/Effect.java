@@ -34,5 +34,5 @@ public sealed interface Effect {
     record OperatorActed(LogTime at, Command.OfOperator command) implements Effect {}
 
     /** An instance started, came back or changed its address: deliver to its participant immediately. */
-    record InstanceUp(ParticipantName participant) implements Effect {}
+    record InstanceUp(ParticipantName participant, String address) implements Effect {}
 }

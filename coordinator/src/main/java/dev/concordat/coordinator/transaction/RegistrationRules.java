@@ -50,7 +50,7 @@ final class RegistrationRules {
         return new Transition(
                 state.withDirectory(updated.withoutOutage(command.participant())),
                 new Reply.Leased(renewed),
-                instanceUpEffects(command.participant(), directory.outageOf(command.participant())));
+                instanceUpEffects(renewed, directory.outageOf(command.participant())));
     }
 
     /** Returns a running instance that shares no database with this one, so neither could finish the other's branches. */
@@ -70,11 +70,11 @@ final class RegistrationRules {
     }
 
     /** A new registration ends the participant's outage, until a call to it fails again. */
-    private static List<Effect> instanceUpEffects(ParticipantName participant, @Nullable Outage endedOutage) {
-        Effect up = new Effect.InstanceUp(participant);
+    private static List<Effect> instanceUpEffects(Instance instance, @Nullable Outage endedOutage) {
+        Effect up = new Effect.InstanceUp(instance.participant(), instance.address());
         return endedOutage == null
                 ? List.of(up)
-                : List.of(up, new Effect.ParticipantReachable(participant, endedOutage));
+                : List.of(up, new Effect.ParticipantReachable(instance.participant(), endedOutage));
     }
 
     static Transition deregister(CoordinatorState state, Command.Deregister command) {

@@ -273,24 +273,6 @@ class DeliveryBackOffTest {
     }
 
     @Test
-    void instanceComingUpClearsEarlierFailuresOfUrls() {
-        core.commit(prepared("1", "bank-a"));
-        load();
-        DeliveryCall lost = only();
-        plan.onCallCompleted(lost, REFUSED, core.now);
-        core.register("bank-a", "2", "http://localhost:2");
-        List<String> called = new ArrayList<>();
-        for (int i = 0; i < 2; i++) {
-            plan.onInstanceUp(BANK, core.now);
-            DeliveryCall deliveryCall = only();
-            called.add(deliveryCall.address());
-            plan.onCallCompleted(deliveryCall, response(deliveryCall, "retry"), core.now);
-        }
-
-        assertThat(called).containsExactlyInAnyOrder("http://localhost:1", "http://localhost:2");
-    }
-
-    @Test
     void obsoleteDeliveryDoesNotKeepTheCircuitHalfOpen() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         load();

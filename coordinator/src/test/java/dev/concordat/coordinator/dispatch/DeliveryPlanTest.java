@@ -388,7 +388,7 @@ class DeliveryPlanTest {
             failUntilOpen();
 
             core.register("bank-a", "2", "http://localhost:3");
-            plan.onInstanceUp(new ParticipantName("bank-a"), core.now);
+            plan.onInstanceUp(new ParticipantName("bank-a"), "http://localhost:3", core.now);
 
             assertThat(next()).hasSize(1);
         }
@@ -528,7 +528,7 @@ class DeliveryPlanTest {
                     .containsExactly("no instance of this participant is registered");
 
             core.register("nobody", "1", "http://localhost:4");
-            plan.onInstanceUp(new ParticipantName("nobody"), core.now);
+            plan.onInstanceUp(new ParticipantName("nobody"), "http://localhost:4", core.now);
 
             assertThat(next()).hasSize(1);
         }

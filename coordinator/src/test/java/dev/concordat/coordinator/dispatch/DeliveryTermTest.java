@@ -85,7 +85,7 @@ class DeliveryTermTest {
         core.register("bank-b", "1", "http://localhost:2");
         assertThat(calls(term)).isEmpty();
 
-        term.onApplied(List.of(new Effect.InstanceUp(new ParticipantName("bank-b"))), core.now);
+        term.onApplied(List.of(new Effect.InstanceUp(new ParticipantName("bank-b"), "http://localhost:2")), core.now);
 
         assertThat(calls(term)).hasSize(1);
     }

@@ -94,15 +94,6 @@ class InstanceSelectorTest {
     }
 
     @Test
-    void resetClearsRecordedFailures() {
-        two();
-        instanceSelector.recordFailure(ONE, core.now);
-        instanceSelector.reset();
-
-        assertThat(List.of(String.valueOf(next()), String.valueOf(next()))).containsExactlyInAnyOrder(ONE, TWO);
-    }
-
-    @Test
     void stillTriesInstancesIfAllHaveFailed() {
         core.register("bank", "1", ONE);
         instanceSelector.recordFailure(ONE, core.now);

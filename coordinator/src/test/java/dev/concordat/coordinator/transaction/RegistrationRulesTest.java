@@ -22,7 +22,7 @@ class RegistrationRulesTest {
     @Test
     void aNewInstanceIsUpUntilItsLeaseEndsByLogTime() {
         TestReplica replica = TestReplica.after(register("a", URL));
-        assertThat(replica.effects()).containsExactly(new Effect.InstanceUp(BANK));
+        assertThat(replica.effects()).containsExactly(new Effect.InstanceUp(BANK, URL));
         Instance instance = replica.state().directory().of(BANK).getFirst();
 
         assertThat(instance.isUp(replica.state().now())).isTrue();
@@ -42,8 +42,8 @@ class RegistrationRulesTest {
         TestReplica back = TestReplica.after(register("a", URL)).advance(TTL);
         back.apply(register("a", URL));
 
-        assertThat(moved.effects()).containsExactly(new Effect.InstanceUp(BANK));
-        assertThat(back.effects()).containsExactly(new Effect.InstanceUp(BANK));
+        assertThat(moved.effects()).containsExactly(new Effect.InstanceUp(BANK, "http://localhost:2"));
+        assertThat(back.effects()).containsExactly(new Effect.InstanceUp(BANK, URL));
     }
 
     @Test
