@@ -52,7 +52,7 @@ public interface ReplicatedLog extends AutoCloseable {
         return status().ready();
     }
 
-    /** Returns this node's view of the cluster. Never blocks. */
+    /** Returns this node's view of the cluster. Never waits for another node. */
     LogStatus status();
 
     /**

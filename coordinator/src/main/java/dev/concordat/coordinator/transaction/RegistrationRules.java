@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.transaction;
 
-import dev.concordat.protocol.ParticipantName;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

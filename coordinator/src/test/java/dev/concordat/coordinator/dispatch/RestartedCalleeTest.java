@@ -94,7 +94,8 @@ class RestartedCalleeTest {
     private void assertDeliveredImmediately(String instance, String address) {
         TransactionId id = commitPreparedBy(instance);
         assertThat(calls())
-                .filteredOn(call -> call.branches().stream().anyMatch(key -> key.transaction().equals(id)))
+                .filteredOn(call -> call.branches().stream()
+                        .anyMatch(key -> key.transaction().equals(id)))
                 .extracting(DeliveryCall::address)
                 .containsExactly(address);
     }

@@ -58,7 +58,9 @@ class ReachabilityRulesTest {
 
         assertThat(replica.state().directory().outageOf(BANK)).isNull();
         assertThat(replica.effects())
-                .containsExactly(new Effect.InstanceUp(BANK, "http://localhost:1"), new Effect.ParticipantReachable(BANK, OUTAGE));
+                .containsExactly(
+                        new Effect.InstanceUp(BANK, "http://localhost:1"),
+                        new Effect.ParticipantReachable(BANK, OUTAGE));
     }
 
     @Test

@@ -15,6 +15,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class EagerCommitAppender extends GrpcLogAppender {
 
     private volatile boolean sendingSnapshot;
     private volatile boolean resendDue;
+    private volatile boolean stopped;
 
     EagerCommitAppender(
             RaftServer.Division server,
@@ -49,6 +51,19 @@ final class EagerCommitAppender extends GrpcLogAppender {
         this.forwardingTracker = forwardingTracker;
         this.appendsAsFollower = appendsAsFollower;
         var unused = appendsAsFollower.thenRun(signal::signal);
+    }
+
+    /**
+     * Lets a deposed leader continue without waiting for this appender's thread. Ratis would wait up to five seconds while
+     * it holds the server's lock, which blocks votes, the next leader's entries and the {@link Watchdog}. A late request is
+     * harmless: Ratis checks the term after it has read the entries, and the log is truncated only in a later term.
+     */
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        stopped = true;
+        CompletableFuture<LifeCycle.State> ended = super.stopAsync();
+        // A server that closes must wait, because it closes the log next.
+        return getServer().getInfo().isAlive() ? CompletableFuture.completedFuture(LifeCycle.State.CLOSING) : ended;
     }
 
     @Override
@@ -135,6 +150,9 @@ final class EagerCommitAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        if (stopped) {
+            return null;
+        }
         sendingSnapshot = false;
         rewindIfDue();
         boolean withholdsEntries = !appendsAsFollower.isDone() || needsSupersededEntries();

@@ -11,12 +11,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.LeaderControl;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +34,15 @@ final class LogStatusReader {
     private final RaftServer.Division division;
     private final InstantSource clock;
     private final MembershipCheck membershipCheck;
+
+    /** Needs no shutdown, because its thread ends when it is idle. Each queued task has a waiting caller. */
+    private final Executor platformThread = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("log-status").factory());
 
     LogStatusReader(RaftServer.Division division, InstantSource clock, MembershipCheck membershipCheck) {
         this.division = division;
@@ -43,7 +59,7 @@ final class LogStatusReader {
                 info.getCurrentTerm(),
                 role(info),
                 info.isLeaderReady(),
-                members(info, leader),
+                members(leader),
                 indices(info));
     }
 
@@ -51,8 +67,8 @@ final class LogStatusReader {
         return division.getInfo().isLeaderReady();
     }
 
-    private List<Member> members(DivisionInfo info, @Nullable RaftPeerId leader) {
-        Map<String, Progress> progress = progress(info);
+    private List<Member> members(@Nullable RaftPeerId leader) {
+        Map<String, Progress> progress = progress();
         List<Member> members = new ArrayList<>();
         for (RaftPeer peer : division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER)) {
             members.add(member(peer, peer.getId().equals(leader) ? RaftRole.LEADER : RaftRole.FOLLOWER, progress));
@@ -86,22 +102,15 @@ final class LogStatusReader {
     /** The leader's data about one follower. */
     private record Progress(long matchIndex, Instant lastContactAt) {}
 
-    private Map<String, Progress> progress(DivisionInfo info) {
+    private Map<String, Progress> progress() {
         Map<String, Progress> progress = new TreeMap<>();
-        if (!info.isLeader()) {
-            return progress;
-        }
-        List<ServerRpcProto> followers = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-        long @Nullable [] matches = info.getFollowerMatchIndices();
-        // The leader or the members may have changed between the two calls. In that case, report no progress data.
-        if (matches == null || matches.length != followers.size()) {
-            return progress;
-        }
-        for (int i = 0; i < matches.length; i++) {
-            ServerRpcProto follower = followers.get(i);
+        // Not from getRoleInfoProto, which throws if this node is deposed during the call.
+        for (LogAppender appender : LeaderControl.appenders(division)) {
+            FollowerInfo follower = appender.getFollower();
+            long silence = follower.getLastRpcResponseTime().elapsedTimeMs();
             progress.put(
-                    follower.getId().getId().toStringUtf8(),
-                    new Progress(matches[i], clock.instant().minusMillis(follower.getLastRpcElapsedTimeMs())));
+                    follower.getId().toString(),
+                    new Progress(follower.getMatchIndex(), clock.instant().minusMillis(silence)));
         }
         return progress;
     }
@@ -110,10 +119,20 @@ final class LogStatusReader {
         RaftLog log = division.getRaftLog();
         @Nullable SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
         return new LogStatus.Indices(
-                last(log),
+                lastOnPlatformThread(log),
                 log.getLastCommittedIndex(),
                 info.getLastAppliedIndex(),
                 snapshot == null ? Replica.NO_INDEX : snapshot.getIndex());
+    }
+
+    /**
+     * Keeps virtual threads out of the queue of the log's lock. That lock is fair, so while one of them waits for a
+     * carrier thread, it would block every later heartbeat, vote and append.
+     */
+    private long lastOnPlatformThread(RaftLog log) {
+        return Thread.currentThread().isVirtual()
+                ? CompletableFuture.supplyAsync(() -> last(log), platformThread).join()
+                : last(log);
     }
 
     private static long last(RaftLog log) {

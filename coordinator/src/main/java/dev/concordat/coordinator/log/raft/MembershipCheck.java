@@ -95,8 +95,9 @@ final class MembershipCheck {
         }
         identity.markMember();
         wasMember = true;
-        // Use another thread: the holder of the required lock may be waiting for this one.
-        Thread.ofVirtual().name("standby").start(() -> StandbyRole.assume(current));
+        // Use another thread: the holder of the required lock may be waiting for this one. A virtual thread
+        // would block that lock while it waits for a carrier thread.
+        Thread.ofPlatform().daemon().name("standby").start(() -> StandbyRole.assume(current));
     }
 
     private void markRemoved(RaftServer.Division current) {

@@ -22,7 +22,8 @@ final class Reconnector {
     /** Returns immediately: calls on the old connections get some seconds to complete, and are then cancelled. */
     void reconnect(RaftPeerId peer, Runnable onReconnected) {
         if (inProgress.add(peer)) {
-            Thread.ofVirtual().name("log-reconnect").start(() -> replace(peer, onReconnected));
+            // Not a virtual thread, because it takes locks that appenders and elections need.
+            Thread.ofPlatform().daemon().name("log-reconnect").start(() -> replace(peer, onReconnected));
         }
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks every second that this node's log makes progress and that disk and heap have free space, and halts a node that
  * is stuck (L8). Sampling and evaluation run on separate threads, because a thread that samples a stuck log or disk may
- * get stuck too.
+ * get stuck too. The last checks before a halt are further apart on a starved machine.
  */
 final class Watchdog implements AutoCloseable {
 
@@ -41,6 +41,8 @@ final class Watchdog implements AutoCloseable {
     private final Halt halt;
     private final StallDetector detector = new StallDetector();
     private final AtomicReference<StallDetector.@Nullable Sample> latestSample = new AtomicReference<>();
+    private final StarvationWait starvationWait = new StarvationWait();
+    private boolean nearingHalt;
     private volatile boolean closed;
     private List<Loop> loops = List.of();
 
@@ -146,7 +148,11 @@ final class Watchdog implements AutoCloseable {
     }
 
     private void evaluate() throws InterruptedException {
-        Thread.sleep(INTERVAL);
+        if (nearingHalt) {
+            starvationWait.awaitCpuAndCarrier(INTERVAL);
+        } else {
+            Thread.sleep(INTERVAL);
+        }
         detector.recordAppliedCommands(appliedCommands.getAsLong());
         detector.recordFailures(failures.getAsLong());
         StallDetector.Progress progress = detector.evaluate(latestSample.getAndSet(null));
@@ -154,16 +160,28 @@ final class Watchdog implements AutoCloseable {
         handleProgress(membershipCheck.isHandlingClose() ? new StallDetector.Progress.Moving() : progress);
     }
 
-    private void handleProgress(StallDetector.Progress progress) {
+    private void handleProgress(StallDetector.Progress progress) throws InterruptedException {
+        // An unchanged suspicion can last as long as the cluster has no leader, and is not worth the CPU time.
+        nearingHalt = progress instanceof StallDetector.Progress.Suspect worse
+                && !worse.describe().equals(vitals.stuckReason());
         switch (progress) {
             case StallDetector.Progress.Moving moving -> vitals.setStuckReason(null);
             case StallDetector.Progress.Suspect suspect -> vitals.setStuckReason(suspect.describe());
             case StallDetector.Progress.Stuck stuck -> {
                 vitals.setStuckReason(stuck.describe());
                 if (!closed) {
-                    halt.halt("the log is stuck: " + stuck.describe(), null);
+                    haltWithThreads("the log is stuck: " + stuck.describe());
                 }
             }
+        }
+    }
+
+    private void haltWithThreads(String reason) throws InterruptedException {
+        @Nullable StuckThreads threads = null;
+        try {
+            threads = StuckThreads.collect();
+        } finally {
+            halt.halt(reason, threads);
         }
     }
 

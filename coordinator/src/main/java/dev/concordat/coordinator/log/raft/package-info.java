@@ -46,6 +46,10 @@
  *       ({@code StickySignalTest}).
  *   <li>With log metadata entries off, followers learn the commit index late. The workaround is
  *       {@code EagerCommitAppender} ({@code ForwardedEntryTest}).
+ *   <li>A leader that steps down holds the server's lock for up to 5 s while it waits for its appenders. The workaround is
+ *       {@code EagerCommitAppender} ({@code SteppingDownTest}).
+ *   <li>The log's lock is fair, so a virtual thread in its queue blocks the log until it gets a carrier thread.
+ *       {@code LogStatusReader} takes it on a platform thread ({@code BusyCarriersTest}).
  *   <li>A leader that stepped down cannot stand for election for 10 s. That wait is set to three election timeouts.
  *   <li>Over 200 MB of flushed entries stay cached. The cache is set to one 8 MB segment.
  *   <li>Its metrics cost CPU time for each entry. The workaround is {@code NoRatisMetrics}.
@@ -60,8 +64,8 @@
  *   <li>Writing the term, vote or members fails. Ratis logs it and continues.
  *   <li>Loading a snapshot or applying an entry fails. Ratis closes the server.
  *   <li>A follower keeps failing to store entries or a snapshot. Ratis reports that only to the leader.
- *   <li>Anything else ends one of its threads or closes the server. The node exits at the latest after 10 s without
- *       progress.
+ *   <li>Anything else ends one of its threads or closes the server. The node exits after 10 s without progress, or
+ *       later on a starved machine.
  * </ul>
  *
  * <p>To upgrade Ratis:

@@ -28,6 +28,10 @@ class HungVoteTest {
             }
 
             assertThat(cluster.halts.peek()).contains("the log is stuck: the log has not answered");
+            assertThat(cluster.haltCauses.peek())
+                    .hasMessageContainingAll(
+                            "held by #" + Thread.currentThread().threadId(),
+                            "- locked <org.apache.ratis.server.impl.RaftServerImpl@");
         }
     }
 
@@ -58,7 +62,6 @@ class HungVoteTest {
 
     private static RaftServer.Division start(InProcessCluster cluster) throws IOException {
         cluster.startAll();
-        RaftServer server = cluster.log(cluster.leader()).server();
-        return server.getDivision(server.getGroupIds().iterator().next());
+        return cluster.division(cluster.leader());
     }
 }

@@ -7,6 +7,7 @@ import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.verification.support.Ports;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,8 @@ final class InProcessCluster implements AutoCloseable {
     /** The reasons for which nodes would have halted outside a test. */
     final Queue<String> halts = new ConcurrentLinkedQueue<>();
 
+    final Queue<Throwable> haltCauses = new ConcurrentLinkedQueue<>();
+
     InProcessCluster(Path directory, int size) {
         this(directory, size, RaftOptions.DEFAULT_SNAPSHOT_EVERY);
     }
@@ -97,7 +101,12 @@ final class InProcessCluster implements AutoCloseable {
                 options(node),
                 List.of(observers),
                 vitals(node),
-                (reason, cause) -> halts.add(node + ": " + reason),
+                (reason, cause) -> {
+                    if (cause != null) {
+                        haltCauses.add(cause);
+                    }
+                    halts.add(node + ": " + reason);
+                },
                 () -> free.getOrDefault(node, Long.MAX_VALUE));
         running.put(node, log);
         return log;
@@ -157,6 +166,11 @@ final class InProcessCluster implements AutoCloseable {
             throw new IllegalStateException(node + " does not run");
         }
         return log;
+    }
+
+    RaftServer.Division division(String node) throws IOException {
+        RaftServer server = log(node).server();
+        return server.getDivision(server.getGroupIds().iterator().next());
     }
 
     /** Waits for a leader that has applied all earlier entries. */
