@@ -13,6 +13,9 @@ spec:
     metadata:
       labels: {app: orders}
     spec:
+      # Covers the sleep below (5 s), the wait for requests and conversations (30 s), and those for prepared branches and
+      # listeners (5 s each).
+      terminationGracePeriodSeconds: 60
       containers:
         - name: orders
           image: orders

@@ -20,6 +20,8 @@ import dev.concordat.participant.internal.spring.properties.DeliveryProperties;
 import dev.concordat.participant.internal.spring.properties.ShutdownProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.OwnAddress;
+import dev.concordat.participant.internal.spring.settings.WebServerShutdown;
+import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
@@ -181,19 +183,27 @@ class DeliveryConfiguration {
 
     @Bean
     @Conditional(OnDataSourceCondition.class)
+    CallerConnections concordatCallerConnections() {
+        return new CallerConnections(System::nanoTime);
+    }
+
+    @Bean
+    @Conditional(OnDataSourceCondition.class)
     ConversationDrain concordatDraining(
+            ConfigurableApplicationContext context,
             DataSourceRegistry dataSources,
+            CallerConnections connections,
             ConcordatProperties properties,
-            Environment environment,
             ParticipantLifecycle lifecycle) {
-        Duration drain = properties.participant().drain();
+        Duration requestTimeout =
+                ShutdownProperties.requestTimeout(context.getEnvironment()).orElse(null);
         return new ConversationDrain(
-                dataSources,
-                drain,
-                ShutdownProperties.requestTimeout(environment)
-                        .filter(timeout -> timeout.compareTo(drain) > 0)
-                        .orElse(null),
-                () -> lifecycle.ifRunning(OrderDelivery::beforeWebServerStops));
+                dataSources, connections, properties.participant().drain(), requestTimeout, context::isClosed, left -> {
+                    lifecycle.ifRunning(OrderDelivery::beforeWebServerStops);
+                    if (requestTimeout != null && context.isClosed()) {
+                        WebServerShutdown.shorten(requestTimeout, left, context.getBeanFactory());
+                    }
+                });
     }
 
     @Bean

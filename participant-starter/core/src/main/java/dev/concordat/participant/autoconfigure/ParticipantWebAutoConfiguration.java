@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.adapter.servlet.BranchContextFilter;
 import dev.concordat.participant.internal.adapter.servlet.CallbackServlet;
 import dev.concordat.participant.internal.adapter.servlet.CallbackStatusFilter;
+import dev.concordat.participant.internal.adapter.servlet.ConnectionDrainFilter;
 import dev.concordat.participant.internal.adapter.servlet.NoParticipantFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalResolver;
@@ -19,6 +20,7 @@ import dev.concordat.participant.internal.spring.settings.ClientBundle;
 import dev.concordat.participant.internal.spring.settings.TokenFile;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
@@ -99,6 +101,17 @@ class ParticipantWebAutoConfiguration {
     FilterRegistrationBean<StatusCheckFilter> concordatStatusCheckFilter() {
         FilterRegistrationBean<StatusCheckFilter> registration = new FirstRegistration<>(new StatusCheckFilter());
         registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
+        return registration;
+    }
+
+    /** Runs first, because a connection must also be closed if another filter sends the response. */
+    @Bean
+    @ConditionalOnBean(CallerConnections.class)
+    @ConditionalOnMissingBean(name = "concordatConnectionDrainFilter")
+    FilterRegistrationBean<ConnectionDrainFilter> concordatConnectionDrainFilter(CallerConnections connections) {
+        FilterRegistrationBean<ConnectionDrainFilter> registration =
+                new FirstRegistration<>(new ConnectionDrainFilter(connections));
+        registration.setDispatcherTypes(DispatcherType.REQUEST);
         return registration;
     }
 

@@ -3,8 +3,10 @@ package dev.concordat.participant.internal.adapter.servlet;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ServedDuringShutdown;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
+import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
@@ -170,6 +172,10 @@ public final class BranchContextFilter implements Filter {
             return null;
         }
         IncomingCall call = calls.open(header, parameters);
+        if (request.getAttribute(ConnectionDrainFilter.ATTRIBUTE) instanceof CallerConnections.Request arrival
+                && arrival.isServedDuringShutdown(calls.holderLocator().isHeldLocally(header.transaction()))) {
+            ServedDuringShutdown.mark(call.scope());
+        }
         if (isOnUnverifiedRoute(request)) {
             call.markRouteUnverified();
         }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHolders;
+import dev.concordat.participant.internal.transaction.context.ServedDuringShutdown;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,13 +215,14 @@ public final class HeldAdmission {
         }
     }
 
-    /** A request that was running when the shutdown began can still finish in time. */
+    /** A request that was running when the shutdown began can still finish in time, and so can one that the shutdown serves. */
     private boolean isRefusedByDrain(PlaceRequest request) {
         if (drainStart == null || request.ignoresDrain()) {
             return false;
         }
         long drainAge = System.nanoTime() - drainStart;
-        return drainEnded || request.scope.age().toNanos() <= drainAge;
+        return drainEnded
+                || (request.scope.age().toNanos() <= drainAge && !ServedDuringShutdown.isMarked(request.scope));
     }
 
     private Place placeOf(TransactionId transaction) {
@@ -249,6 +251,7 @@ public final class HeldAdmission {
     void drain(Duration timeout) {
         lock.lock();
         try {
+            beginDrain();
             drainEnded = !awaitDrained(timeout);
             queue.forEach(request -> request.decided.signal());
         } finally {
@@ -256,23 +259,34 @@ public final class HeldAdmission {
         }
     }
 
-    /** Rejects new requests, and waits for the earlier ones. Returns false if that has used up the timeout. */
-    public boolean awaitDrained(Duration timeout) {
+    /** Rejects new requests from now on. */
+    public void beginDrain() {
         lock.lock();
         try {
             if (drainStart == null) {
                 drainStart = System.nanoTime();
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether no transaction that a shutdown waits for has a place or waits for one. */
+    public boolean isDrained() {
+        return locked(() -> !places.hasAwaited() && queue.stream().allMatch(PlaceRequest::ignoresDrain));
+    }
+
+    /** Requires the lock. Returns false if the wait has used up the timeout. */
+    private boolean awaitDrained(Duration timeout) {
+        try {
             long remaining = timeout.toNanos();
-            while (remaining > 0 && (places.hasAwaited() || !queue.stream().allMatch(PlaceRequest::ignoresDrain))) {
+            while (remaining > 0 && !isDrained()) {
                 remaining = drained.awaitNanos(remaining);
             }
             return remaining > 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 

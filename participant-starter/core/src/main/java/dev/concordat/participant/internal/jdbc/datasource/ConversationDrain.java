@@ -2,8 +2,12 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.transaction.context.OpenScopes;
+import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
@@ -13,28 +17,42 @@ public final class ConversationDrain implements SmartLifecycle {
     private static final long CHECK_MILLIS = 20;
 
     private final DataSourceRegistry dataSources;
+    private final CallerConnections connections;
     private final Duration timeout;
     private final @Nullable Duration requestTimeout;
-    private final Runnable afterDrain;
+    private final BooleanSupplier closing;
+    private final Consumer<Duration> afterDrain;
+    private volatile @Nullable Long drainStart;
     private volatile boolean running;
 
     /**
      * Creates a drain that waits up to {@code timeout}.
      *
      * @param requestTimeout if not null, the drain waits this long instead, and also for calls that have no conversation yet
+     * @param closing whether the application context is closing, and not only paused
+     * @param afterDrain receives what remains of the limit
      */
     public ConversationDrain(
-            DataSourceRegistry dataSources, Duration timeout, @Nullable Duration requestTimeout, Runnable afterDrain) {
+            DataSourceRegistry dataSources,
+            CallerConnections connections,
+            Duration timeout,
+            @Nullable Duration requestTimeout,
+            BooleanSupplier closing,
+            Consumer<Duration> afterDrain) {
         this.dataSources = dataSources;
+        this.connections = connections;
         this.timeout = timeout;
         this.requestTimeout = requestTimeout;
+        this.closing = closing;
         this.afterDrain = afterDrain;
     }
 
     @Override
     public void start() {
         running = true;
-        dataSources.entries().forEach(entry -> entry.held().resume());
+        drainStart = null;
+        databases().forEach(HeldTransactions::resume);
+        connections.resume();
     }
 
     /** Waits up to the timeout, for a server that stops before the lifecycle beans and limits its own shutdown. */
@@ -42,37 +60,66 @@ public final class ConversationDrain implements SmartLifecycle {
         if (requestTimeout == null) {
             stop();
         } else {
-            forEachDatabase(held -> held.admission().awaitDrained(timeout));
+            begin();
+            awaitWhile(() -> hasConversation() && elapsed().compareTo(timeout) < 0);
         }
     }
 
     @Override
     public void stop() {
         running = false;
-        Duration limit = requestTimeout == null ? timeout : awaitRunningCalls(requestTimeout);
-        forEachDatabase(held -> held.drain(limit));
-        afterDrain.run();
+        begin();
+        awaitWhile(() -> hasRunningCall() || connections.awaitsIdleConnection() || hasConversation());
+        connections.stopServing();
+        // A call may have arrived since the last check.
+        awaitWhile(() -> hasRunningCall() || hasConversation());
+        databases().forEach(held -> held.drain(remaining()));
+        afterDrain.accept(remaining());
     }
 
-    /** Rejects new calls, waits for those that are running, and returns what remains of the limit. */
-    private Duration awaitRunningCalls(Duration limit) {
-        long start = System.nanoTime();
-        dataSources.entries().forEach(entry -> entry.held().admission().awaitDrained(Duration.ZERO));
-        Duration elapsed = Duration.ZERO;
+    private synchronized void begin() {
+        if (drainStart == null) {
+            drainStart = System.nanoTime();
+            // First, so that no call is rejected that it would serve.
+            connections.beginShutdown(limit(), requestTimeout != null && closing.getAsBoolean());
+            databases().forEach(held -> held.admission().beginDrain());
+        }
+    }
+
+    private boolean hasRunningCall() {
+        return requestTimeout != null && (connections.hasRunningCall() || OpenScopes.hasAwaitedCall(elapsed()));
+    }
+
+    private boolean hasConversation() {
+        return databases().anyMatch(held -> !held.admission().isDrained());
+    }
+
+    private void awaitWhile(BooleanSupplier busy) {
         try {
-            while (elapsed.compareTo(limit) < 0 && OpenScopes.hasCallOlderThan(elapsed)) {
+            while (!remaining().isZero() && busy.getAsBoolean()) {
                 Thread.sleep(CHECK_MILLIS);
-                elapsed = Duration.ofNanos(System.nanoTime() - start);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Duration.ZERO;
         }
-        return limit.minus(elapsed);
     }
 
-    private void forEachDatabase(Consumer<HeldTransactions> wait) {
-        dataSources.entries().parallelStream().map(DatabaseEntry::held).forEach(wait);
+    private Duration limit() {
+        return Objects.requireNonNullElse(requestTimeout, timeout);
+    }
+
+    private Duration elapsed() {
+        Long start = drainStart;
+        return start == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    private Duration remaining() {
+        Duration remaining = limit().minus(elapsed());
+        return remaining.isNegative() ? Duration.ZERO : remaining;
+    }
+
+    private Stream<HeldTransactions> databases() {
+        return dataSources.entries().stream().map(DatabaseEntry::held);
     }
 
     @Override

@@ -36,13 +36,13 @@ public final class OpenScopes {
                 .anyMatch(scope -> scope != null && scope.snapshot().isPresent());
     }
 
-    /** Whether any thread handles a call of another service that is older than this. */
-    public static boolean hasCallOlderThan(Duration age) {
+    /** Whether any thread handles a call of another service that a shutdown of this age waits for. */
+    public static boolean hasAwaitedCall(Duration shutdownAge) {
         return THREADS.values().stream()
                 .map(ThreadBinding::scope)
                 .anyMatch(scope -> scope != null
                         && scope.branches().ownBranch().isPresent()
-                        && scope.age().compareTo(age) > 0);
+                        && (scope.age().compareTo(shutdownAge) > 0 || ServedDuringShutdown.isMarked(scope)));
     }
 
     /** Returns the candidates that may have submitted the task, because one of their threads is executing its declaration. */

@@ -12,26 +12,34 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
+import dev.concordat.participant.internal.transaction.incoming.CallerConnections.Reuse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a graceful shutdown drains every database, and that a restart resumes each. */
+/** Tests that a graceful shutdown drains every database within one limit, and that a restart resumes each. */
 class ConversationDrainTest {
 
-    private static final Duration LONGEST = Duration.ofSeconds(5);
+    private static final Duration SHORT = Duration.ofMillis(50);
+    private static final Duration LONG = Duration.ofHours(1);
 
     private final HeldTransactions orders = mock();
     private final HeldTransactions stock = mock();
+    private final HeldAdmission admission = mock();
     private final DataSourceRegistry dataSources = mock();
-    private final ConversationDrain conversationDrain = new ConversationDrain(dataSources, LONGEST, null, () -> {});
+    private final CallerConnections connections = new CallerConnections(System::nanoTime);
+    private final List<Duration> remaining = new ArrayList<>();
 
     ConversationDrainTest() {
         List<DatabaseEntry> both = List.of(holding(orders), holding(stock));
         when(dataSources.entries()).thenReturn(both);
     }
 
-    private static DatabaseEntry holding(HeldTransactions held) {
+    private DatabaseEntry holding(HeldTransactions held) {
+        when(held.admission()).thenReturn(admission);
         JdbcResource resource = mock();
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
@@ -39,17 +47,36 @@ class ConversationDrainTest {
         return new DatabaseEntry(mock(), database, mock());
     }
 
-    @Test
-    void stopDrainsTheHeldTransactionsOfEachDatabase() {
-        conversationDrain.stop();
+    private ConversationDrain started(@Nullable Duration requestTimeout) {
+        ConversationDrain drain =
+                new ConversationDrain(dataSources, connections, SHORT, requestTimeout, () -> true, remaining::add);
+        drain.start();
+        return drain;
+    }
 
-        verify(orders).drain(LONGEST);
-        verify(stock).drain(LONGEST);
+    @Test
+    void databasesAndWebServerShareOneLimit() {
+        started(null).stop();
+
+        verify(orders).drain(Duration.ZERO);
+        verify(stock).drain(Duration.ZERO);
+        assertThat(remaining).containsExactly(Duration.ZERO);
+    }
+
+    @Test
+    void stuckCallUsesUpTheLimit() {
+        when(admission.isDrained()).thenReturn(true);
+
+        try (CallerConnections.Request stuck = connections.onRequest("a", Reuse.NONE, true)) {
+            started(SHORT).stop();
+        }
+
+        assertThat(remaining).containsExactly(Duration.ZERO);
     }
 
     @Test
     void restartResumesEachDatabase() {
-        conversationDrain.start();
+        started(null);
 
         verify(orders).resume();
         verify(stock).resume();
@@ -57,21 +84,18 @@ class ConversationDrainTest {
 
     @Test
     void serverThatStopsEarlyWaitsOnlyForTheTimeoutAndLeavesConversationsOpen() {
-        HeldAdmission admission = mock();
-        when(orders.admission()).thenReturn(admission);
-        when(stock.admission()).thenReturn(admission);
-        Duration requests = Duration.ofSeconds(30);
-        ConversationDrain graceful = new ConversationDrain(dataSources, LONGEST, requests, () -> {});
-        graceful.start();
+        ConversationDrain graceful = started(LONG);
 
         graceful.beforeServerStops();
 
-        verify(admission, times(2)).awaitDrained(LONGEST);
+        verify(admission, times(2)).beginDrain();
         verify(orders, never()).drain(any());
         assertThat(graceful.isRunning()).isTrue();
 
+        when(admission.isDrained()).thenReturn(true);
         graceful.stop();
 
-        verify(orders).drain(requests);
+        verify(orders).drain(any());
+        assertThat(remaining.get(0)).isPositive().isLessThanOrEqualTo(LONG.minus(SHORT));
     }
 }

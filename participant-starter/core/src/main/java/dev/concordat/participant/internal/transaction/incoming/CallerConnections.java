@@ -1,0 +1,156 @@
+package dev.concordat.participant.internal.transaction.incoming;
+
+import dev.concordat.participant.internal.support.ExpiringCache;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which HTTP requests an instance still serves while it shuts down. A balancer that routes TCP connections keeps sending
+ * requests over those that are open, so these are served and then closed. Their number is finite, so the shutdown ends under
+ * continuing traffic. Thread-safe.
+ */
+public final class CallerConnections {
+
+    /** Apache HttpClient notices that a pooled connection is closed only if it has been idle for two seconds. */
+    static final Duration IDLE_TIME = Duration.ofMillis(2_500);
+
+    /** Above the 8,192 connections that Tomcat accepts by default. */
+    private static final int MAX_CONNECTIONS = 10_000;
+
+    private final LongSupplier nanos;
+    private final ExpiringCache<String, Boolean> established;
+
+    /** The connections that have served a request within {@link #IDLE_TIME}, and were left open. */
+    private final ExpiringCache<String, Boolean> recent;
+
+    private final AtomicInteger runningCalls = new AtomicInteger();
+    private volatile boolean calledInTransaction;
+    private volatile @Nullable Shutdown shutdown;
+
+    /** What becomes of a request's connection after the response. */
+    public enum Reuse {
+        NONE,
+        /** It stays open, unless the response closes it. */
+        KEEP_ALIVE,
+        /** It stays open whatever the response says, as in HTTP/2. */
+        MULTIPLEXED
+    }
+
+    private record Shutdown(long start, Duration limit, boolean awaitsIdle, boolean serving) {}
+
+    /** {@code nanos} is a monotonic clock. */
+    public CallerConnections(LongSupplier nanos) {
+        this.nanos = nanos;
+        this.established = new ExpiringCache<>(MAX_CONNECTIONS, Duration.ofDays(1), nanos);
+        this.recent = new ExpiringCache<>(MAX_CONNECTIONS, IDLE_TIME, nanos);
+    }
+
+    /**
+     * Records a request, which the caller must close.
+     *
+     * @param call whether it belongs to a global transaction
+     */
+    public Request onRequest(String connection, Reuse reuse, boolean call) {
+        if (call) {
+            calledInTransaction = true;
+            // Before the shutdown is read, so that either it waits for this call, or the call sees that it has stopped
+            // serving.
+            runningCalls.incrementAndGet();
+        }
+        Shutdown current = shutdown;
+        boolean served = current == null || serves(current, connection, reuse);
+        if (call && !served) {
+            runningCalls.decrementAndGet();
+        }
+        if (current != null) {
+            recent.remove(connection);
+        } else if (reuse != Reuse.NONE) {
+            established.put(connection, true);
+        }
+        boolean keepAlive = reuse == Reuse.KEEP_ALIVE;
+        return new Request(
+                keepAlive && current == null ? connection : null, served, call && served, keepAlive && current != null);
+    }
+
+    /**
+     * The wait for idle connections is no reason to reject a call, so it serves new connections too. A multiplexed connection may
+     * never fall silent, so its last conversations get the second half of the limit.
+     */
+    private boolean serves(Shutdown current, String connection, Reuse reuse) {
+        boolean inTime = reuse != Reuse.MULTIPLEXED
+                || nanos.getAsLong() - current.start() < current.limit().toNanos() / 2;
+        return current.serving() && ((inTime && established.get(connection).isPresent()) || awaitsIdleConnection());
+    }
+
+    /**
+     * Closes each connection after its next request from now on.
+     *
+     * @param limit how long the shutdown waits at most
+     * @param awaitsIdle whether it also waits for the connections that were used recently
+     */
+    public void beginShutdown(Duration limit, boolean awaitsIdle) {
+        shutdown = new Shutdown(nanos.getAsLong(), limit, awaitsIdle && calledInTransaction, true);
+    }
+
+    /** Serves no further request that would begin a conversation, because the web server is about to stop. */
+    public void stopServing() {
+        shutdown = new Shutdown(nanos.getAsLong(), Duration.ZERO, false, false);
+    }
+
+    public void resume() {
+        shutdown = null;
+    }
+
+    /** Whether a call is running that the shutdown has not rejected. */
+    public boolean hasRunningCall() {
+        return runningCalls.get() > 0;
+    }
+
+    /** Whether a client might send its next request over a connection without noticing that the web server has closed it. */
+    public boolean awaitsIdleConnection() {
+        Shutdown current = shutdown;
+        return current != null && current.awaitsIdle() && recent.anyKeyMatches(connection -> true);
+    }
+
+    /** One request, from its arrival until its first dispatch returns. */
+    public final class Request implements AutoCloseable {
+
+        private final @Nullable String keptConnection;
+        private final boolean served;
+        private final boolean counted;
+        private final boolean last;
+
+        private Request(@Nullable String keptConnection, boolean served, boolean counted, boolean last) {
+            this.keptConnection = keptConnection;
+            this.served = served;
+            this.counted = counted;
+            this.last = last;
+        }
+
+        /** Whether the response must close the connection. */
+        public boolean isLast() {
+            return last;
+        }
+
+        /**
+         * Whether the instance is shutting down, and the request may begin a conversation nevertheless.
+         *
+         * @param continues whether its transaction is already open here, in another database
+         */
+        public boolean isServedDuringShutdown(boolean continues) {
+            return shutdown != null && (served || continues);
+        }
+
+        @Override
+        public void close() {
+            if (keptConnection != null) {
+                recent.put(keptConnection, true);
+            }
+            if (counted) {
+                runningCalls.decrementAndGet();
+            }
+        }
+    }
+}
