@@ -55,7 +55,8 @@ public @interface GlobalTransactional {
     /**
      * Whether the transaction may commit although a call got no usable response. That call's work is then aborted while
      * the rest commits. A conversation, the default with {@code concordat.single-transaction}, still aborts if another call has
-     * left work in an open branch, because the lost call may have written there too.
+     * left work in an open branch, because the lost call may have written there too. That does not apply to a call that never
+     * connected.
      */
     boolean tolerateLostCalls() default false;
 

@@ -72,7 +72,7 @@ public final class FeignAdapter {
                     .thenApply(response -> watch(whole, record(call, request, response)))
                     .whenComplete((response, thrown) -> {
                         if (thrown != null) {
-                            call.onNoResponse(thrown.getClass().getSimpleName());
+                            call.onFailure(thrown);
                         }
                     });
         };
@@ -106,11 +106,13 @@ public final class FeignAdapter {
     }
 
     private Optional<OutgoingCall> open(Request request) {
-        return calls.open(
+        Optional<OutgoingCall> opened = calls.open(
                 BranchScope.current().orElse(null),
                 request.httpMethod().name(),
                 CallTarget.parse(request.url()),
                 first(request.headers(), TransactionHeader.NAME));
+        opened.ifPresent(call -> call.setBody(request.body(), first(request.headers(), "Content-Type")));
+        return opened;
     }
 
     private Response execute(ApplicationCall whole, Client client, Request first, Request.Options options)
@@ -160,7 +162,7 @@ public final class FeignAdapter {
                     withHeader(request, call, header), call.handlesRedirects() ? withoutRedirects(options) : options);
         } catch (Throwable e) {
             queue.onNoResponse();
-            call.onNoResponse(e.getClass().getSimpleName());
+            call.onFailure(e);
             throw e;
         }
         queue.onResponse(response.status());

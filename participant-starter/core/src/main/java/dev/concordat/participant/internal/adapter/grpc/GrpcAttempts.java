@@ -100,6 +100,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         closed = true;
         if (attempts.isEmpty()) {
             first.call().nameError("status " + status.getCode());
+            first.noteCause(status.getCause());
             // Nothing was sent, so an error says nothing about the server.
             int code = GrpcMapping.httpStatus(status);
             respond(first, code == FAILED ? Problem.UNAVAILABLE : code, fromParticipant, trailers);

@@ -43,7 +43,7 @@ public final class JdkHttpAdapter {
             recordResponse(call, response);
             return response;
         } catch (Throwable e) {
-            call.onNoResponse(e.getClass().getSimpleName());
+            call.onFailure(e);
             throw e;
         }
     }
@@ -61,7 +61,7 @@ public final class JdkHttpAdapter {
         try {
             exchange = delegate.sendAsync(withHeader(request, call), WatchedBody.of(handler, call), pushes);
         } catch (Throwable e) {
-            call.onNoResponse(e.getClass().getSimpleName());
+            call.onFailure(e);
             throw e;
         }
         // Canceling the dependent future does not cancel the exchange, so the response is still recorded.
@@ -69,6 +69,7 @@ public final class JdkHttpAdapter {
             if (response != null) {
                 recordResponse(call, response);
             } else {
+                call.noteCause(thrown);
                 call.onNoResponse(
                         thrown == null ? "no response" : thrown.getClass().getSimpleName());
             }
@@ -177,7 +178,7 @@ public final class JdkHttpAdapter {
         @Override
         public void onError(Throwable failure) {
             if (!closed) {
-                call.onNoResponse(failure.getClass().getSimpleName());
+                call.onFailure(failure);
                 call.onDiscarded(failure.getClass().getSimpleName());
             }
             delegate.onError(failure);

@@ -86,11 +86,11 @@ final class RestoredCalls {
     }
 
     /** Records a lost call, unless the server is known not to participate. */
-    void onNoResponse(OutgoingCall call, URI address, String problem) {
+    void onFailure(OutgoingCall call, URI address, Throwable failure) {
         if (call instanceof EnlistedCall && isThirdParty(address)) {
             call.abandon();
         } else {
-            call.onNoResponse(problem);
+            call.onFailure(failure);
         }
     }
 

@@ -198,6 +198,7 @@ public final class SpringWebAdapter {
             throws IOException {
         PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
         request.getHeaders().set(call.headerName(), header);
+        call.setBody(body, request.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE));
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         RestoredClient restored = RestoredClient.of(request).orElse(null);
         QueuedCalls.Watch queue = calls.queuedCalls().watch(call, address);
@@ -207,9 +208,9 @@ public final class SpringWebAdapter {
         } catch (Throwable e) {
             queue.onNoResponse();
             if (restored == null) {
-                call.onNoResponse(e.getClass().getSimpleName());
+                call.onFailure(e);
             } else {
-                restoredCalls.onNoResponse(call, address, e.getClass().getSimpleName());
+                restoredCalls.onFailure(call, address, e);
             }
             throw e;
         }
@@ -225,7 +226,7 @@ public final class SpringWebAdapter {
             return response;
         } catch (Throwable e) {
             queue.onNoResponse();
-            call.onNoResponse(e.getClass().getSimpleName());
+            call.onFailure(e);
             response.close();
             throw e;
         }

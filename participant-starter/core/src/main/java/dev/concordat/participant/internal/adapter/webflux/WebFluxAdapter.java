@@ -225,7 +225,7 @@ public final class WebFluxAdapter {
         } catch (Throwable e) {
             sending.cancel();
             queue.onNoResponse();
-            call.onNoResponse(e.getClass().getSimpleName());
+            call.onFailure(e);
             throw e;
         }
         return exchange.doOnSuccess(response -> sending.close())
@@ -235,7 +235,7 @@ public final class WebFluxAdapter {
                     queue.onNoResponse();
                 })
                 .flatMap(response -> recordResponse(call, response))
-                .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
+                .doOnError(call::onFailure)
                 .doOnCancel(() -> call.onNoResponse("the call was canceled"));
     }
 

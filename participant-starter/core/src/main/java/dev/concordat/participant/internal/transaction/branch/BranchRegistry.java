@@ -39,6 +39,7 @@ public final class BranchRegistry {
     private boolean decisionRequired;
     private boolean twoPhaseRequired;
     private boolean failed;
+    private boolean receiptsChecked;
     private volatile boolean locked;
 
     private BranchRegistry(
@@ -193,14 +194,14 @@ public final class BranchRegistry {
         return causes.global();
     }
 
-    /** Returns the reason why the transaction is rollback-only, if it is. */
+    /** Returns the reason why the transaction is rollback-only, if it is. No retry withdraws it afterwards, because the caller may act on it. */
     public synchronized Optional<AbortCause> rollbackCause() {
-        return causes.first();
+        return causes.settle();
     }
 
     /** Whether the context is rollback-only, or has rolled back a local transaction that it has not retried. */
     public synchronized boolean hasFailed() {
-        return rollbackCause().isPresent() || rolledBackWork.awaitsRetry();
+        return causes.first().isPresent() || rolledBackWork.awaitsRetry();
     }
 
     /** Whether the context or its calls have done or attempted work, apart from its own successful work in held branches. */
@@ -237,11 +238,11 @@ public final class BranchRegistry {
         }
         rolledBackWork.reportTo(causes);
         branches.forEach((branch, state) -> {
-            if (state instanceof Lost || lifecycle.isOpenCall(branch)) {
+            if ((state instanceof Lost && !calls.isUnconnected(branch)) || lifecycle.isOpenCall(branch)) {
                 held.recordLostCall();
             }
         });
-        held.findFailedWork().ifPresent(causes::add);
+        held.findFailedWork(ownBranch != null || receiptsChecked).ifPresent(causes::add);
         lifecycle.seal();
     }
 
@@ -290,6 +291,16 @@ public final class BranchRegistry {
         return held.totals();
     }
 
+    /** Whether a commit needs the coordinators to check the receipts, because a call got no connection. */
+    public synchronized boolean needsReceiptCheck() {
+        return held.hasUnconnectedCall() && !held.isEmpty() && causes.first().isEmpty();
+    }
+
+    /** Records that the coordinators will compare the votes with {@link #receipts}. */
+    public synchronized void markReceiptsChecked() {
+        receiptsChecked = true;
+    }
+
     /** Whether a branch may be prepared that a commit does not include, here or in a nested call. */
     public synchronized boolean hasLeftOutBranches() {
         return calls.mayHaveUnnamedBranches() || !leftOutIds().isEmpty();
@@ -297,7 +308,7 @@ public final class BranchRegistry {
 
     /** Whether this sealed registry reports failed work in held branches. A lost call counts only in a conversation. */
     public synchronized boolean reportsFailedWork(boolean conversation) {
-        return conversation ? held.notice().isPresent() : held.namesFailedBranch();
+        return conversation ? held.notice(ownBranch).isPresent() : held.namesFailedBranch();
     }
 
     /** Returns the ids of the lost calls and of the known branches that a commit does not include. */

@@ -30,6 +30,7 @@ public final class CallBranches {
     private final Map<BranchId, String> unobservedWrites = new LinkedHashMap<>();
     private final Set<BranchId> withWork = new LinkedHashSet<>();
     private final Set<BranchId> failed = new LinkedHashSet<>();
+    private final Map<BranchId, CallIdentity> unconnected = new LinkedHashMap<>();
     private int workCount;
     private int callsBack;
     private int unanswered;
@@ -152,7 +153,7 @@ public final class CallBranches {
         synchronized (registry) {
             close(call, header);
             held.receipts().accept(header, receipts);
-            int writers = recordSuccess(header, refusal);
+            int writers = recordSuccess(call, header, refusal);
             workCount += writers;
             if (writers > 0) {
                 withWork.add(call);
@@ -170,7 +171,7 @@ public final class CallBranches {
         synchronized (registry) {
             close(call, header);
             anyFailed = true;
-            recordFailure(header);
+            recordFailure(call, header);
             failed.add(call);
             causes.addIfTryRemains(header);
             // A callee that has taken a lock sends the same notice as one that has lost a call.
@@ -208,6 +209,50 @@ public final class CallBranches {
             if (!toleratesLostCalls) {
                 causes.add(new AbortCause(AbortCode.LOST_CALL, detail, summary));
             }
+        }
+    }
+
+    /**
+     * Records a lost call whose client has failed to connect. A hidden earlier attempt may have been delivered, so a commit still
+     * leaves its branches out, and relies on the receipts of the held ones.
+     */
+    public void recordUnconnected(BranchId call, CallIdentity identity, String detail, String summary) {
+        synchronized (registry) {
+            if (lifecycle.isSealed()) {
+                return;
+            }
+            lifecycle.close(call, new Lost(identity.participant(), false));
+            anyLost = true;
+            unconnected.put(call, identity);
+            held.recordUnconnectedCall();
+            if (!toleratesLostCalls) {
+                causes.addForCall(call, new AbortCause(AbortCode.LOST_CALL, detail, summary));
+            }
+        }
+    }
+
+    /** Returns the calls that got no connection. */
+    public List<BranchId> unconnected() {
+        synchronized (registry) {
+            return List.copyOf(unconnected.keySet());
+        }
+    }
+
+    /** The caller holds the lock. */
+    boolean isUnconnected(BranchId call) {
+        return unconnected.containsKey(call);
+    }
+
+    /** Records that a call has succeeded, and so replaces those of the {@code earlier} unconnected calls that it repeats. */
+    public void recordRetry(List<BranchId> earlier, CallIdentity retry) {
+        synchronized (registry) {
+            unconnected.forEach((call, identity) -> {
+                if (!lifecycle.isSealed() && earlier.contains(call) && identity.isRepeatedBy(retry)) {
+                    branches.replace(
+                            call, new Lost(identity.participant(), false), new Lost(identity.participant(), true));
+                    causes.withdraw(call);
+                }
+            });
         }
     }
 
@@ -259,14 +304,14 @@ public final class CallBranches {
     }
 
     /** Records the entries of a successful response, and returns how many of them did more than read. */
-    private int recordSuccess(BranchesHeader header, @Nullable String refusal) {
+    private int recordSuccess(BranchId call, BranchesHeader header, @Nullable String refusal) {
         int writers = 0;
         for (Entry entry : header.branches()) {
             if (entry.isLeftOut()) {
                 mayHaveUnnamedBranches = true;
                 continue;
             }
-            if (entry.isLocked() || held.recordNotice(entry)) {
+            if (entry.isLocked() || held.recordNotice(call, entry)) {
                 continue;
             }
             Vote vote = entry.vote();
@@ -289,10 +334,11 @@ public final class CallBranches {
     }
 
     /** Records the entries of an error response, which a commit leaves out. */
-    private void recordFailure(BranchesHeader header) {
+    private void recordFailure(BranchId call, BranchesHeader header) {
         for (Entry entry : header.branches()) {
             mayHaveUnnamedBranches |= entry.isLeftOut();
-            held.recordNotice(entry);
+            // The callee has not retried its unconnected call successfully, so that call is lost.
+            held.recordNotice(toleratesLostCalls ? call : null, entry);
             if (entry.vote() == null) {
                 held.recordFailure(entry).ifPresent(causes::add);
             } else if (entry.vote() != Vote.READ_ONLY) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the held branches that one context knows of, and the instances that hold them. Many calls share a held branch,
@@ -24,6 +25,12 @@ final class HeldBranches {
 
     private static final String NOTICE = "failed-work ";
     private static final String ANY = "*";
+
+    /**
+     * With the id of the call, says that {@link #ANY} in its notice stands only for calls that got no connection. An older service
+     * relays this word unread, and the id then no longer matches.
+     */
+    private static final String UNCONNECTED = "unconnected=";
 
     private record Holder(ParticipantName participant, String instance) {
 
@@ -48,6 +55,7 @@ final class HeldBranches {
 
     private String turnPrefix = "";
     private boolean anySeen;
+    private boolean anyUnconnected;
 
     /** The ids of the branches that may contain work of a failed call. A lost call may have reached {@link #ANY}. */
     private final Set<String> withFailedWork = new LinkedHashSet<>();
@@ -113,19 +121,39 @@ final class HeldBranches {
         withFailedWork.add(ANY);
     }
 
-    /** Records the entry if it is a callee's {@link #notice()}, and returns whether it is. */
-    boolean recordNotice(Entry entry) {
+    /** Records a call that got no connection. Only a hidden earlier attempt can have left work, which receipts reveal. */
+    void recordUnconnectedCall() {
+        anyUnconnected = true;
+    }
+
+    boolean hasUnconnectedCall() {
+        return anyUnconnected;
+    }
+
+    /**
+     * Records the entry if it is a callee's {@link #notice}, and returns whether it is.
+     *
+     * @param call the call that returned it; null to count the callee's unconnected calls like other lost ones
+     */
+    boolean recordNotice(@Nullable BranchId call, Entry entry) {
         String cause = entry.cause();
         if (entry.vote() != Vote.READ_ONLY || cause == null || !cause.startsWith(NOTICE)) {
             return false;
         }
-        recordFailedWork(List.of(cause.substring(NOTICE.length()).split(" ", -1)));
+        List<String> ids =
+                new ArrayList<>(List.of(cause.substring(NOTICE.length()).split(" ", -1)));
+        if (call != null && ids.contains(UNCONNECTED + call.value())) {
+            ids.remove(ANY);
+            recordUnconnectedCall();
+        }
+        ids.removeIf(id -> id.startsWith(UNCONNECTED));
+        recordFailedWork(ids);
         return true;
     }
 
     /** Returns the ids that a repeat of this context's call must report as failed work. */
     Set<String> reached(boolean ended, boolean ownWorkUndone) {
-        Set<String> ids = new LinkedHashSet<>(ended ? withFailedWork : Set.of(ANY));
+        Set<String> ids = new LinkedHashSet<>(ended && !anyUnconnected ? withFailedWork : Set.of(ANY));
         held.keySet().forEach(branch -> ids.add(branch.value()));
         if (ownWorkUndone) {
             heldLocally.forEach(branch -> ids.remove(branch.value()));
@@ -138,9 +166,12 @@ final class HeldBranches {
     }
 
     /** Returns the cause of the entry that reports failed work to the caller, except work that this context can undo. */
-    Optional<String> notice() {
+    Optional<String> notice(@Nullable BranchId call) {
         Set<String> ids = new LinkedHashSet<>(withFailedWork);
         heldLocally.forEach(branch -> ids.remove(branch.value()));
+        if (anyUnconnected && call != null && ids.add(ANY)) {
+            ids.add(UNCONNECTED + call.value());
+        }
         String text = NOTICE + String.join(" ", ids);
         return ids.isEmpty() ? Optional.empty() : Optional.of(text.length() > Entry.MAX_CAUSE ? NOTICE + ANY : text);
     }
@@ -150,9 +181,17 @@ final class HeldBranches {
         return withFailedWork.stream().anyMatch(id -> !id.equals(ANY));
     }
 
-    /** Returns why the branches cannot commit, if one of them may contain work of a failed or lost call. */
-    Optional<AbortCause> findFailedWork() {
-        if (withFailedWork.contains(ANY) && !(held.isEmpty() && alsoListed.isEmpty())) {
+    /**
+     * Returns why the branches cannot commit, if one of them may contain work of a failed or lost call.
+     *
+     * @param receiptsChecked whether the votes of the branches that are still held will be compared with their totals
+     */
+    Optional<AbortCause> findFailedWork(boolean receiptsChecked) {
+        boolean provable = (receiptsChecked || held.isEmpty())
+                && receipts.areKnown(held.keySet())
+                && receipts.areKnown(alsoListed);
+        if ((withFailedWork.contains(ANY) || (anyUnconnected && !provable))
+                && !(held.isEmpty() && alsoListed.isEmpty())) {
             return Optional.of(new AbortCause(
                     AbortCode.LOST_CALL,
                     "a call, here or in a called service, ended without a usable response, and it may have written in a"
@@ -191,7 +230,7 @@ final class HeldBranches {
 
     /** Whether a branch may be held for a failed call. */
     boolean hasFailedWork() {
-        return !withFailedWork.isEmpty();
+        return anyUnconnected || !withFailedWork.isEmpty();
     }
 
     boolean isEmpty() {

@@ -36,6 +36,10 @@ public final class Receipts {
         unknown.addAll(branches);
     }
 
+    boolean areKnown(Collection<BranchId> branches) {
+        return branches.stream().noneMatch(unknown::contains);
+    }
+
     /** Returns the totals of these branches, except the unknown ones. */
     public Map<BranchId, Long> totals(Collection<BranchId> branches) {
         Map<BranchId, Long> totals = new LinkedHashMap<>();

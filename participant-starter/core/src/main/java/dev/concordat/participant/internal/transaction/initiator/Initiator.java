@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
+import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
@@ -115,6 +116,9 @@ public final class Initiator {
         if (finishLocally(scope)) {
             return;
         }
+        if (scope.branches().needsReceiptCheck() && areReceiptsChecked(scope)) {
+            scope.branches().markReceiptsChecked();
+        }
         CompletionIntent intent = scope.branches().sealForCompletion();
         scope.enlistments()
                 .endAll(
@@ -129,6 +133,12 @@ public final class Initiator {
                 scope,
                 firstStep(scope, intent),
                 awaitCompletion == null ? settings.awaitCompletion() : awaitCompletion);
+    }
+
+    /** A saga may be suspended, and then commits without the receipts of this request. */
+    private boolean areReceiptsChecked(BranchScope scope) {
+        return SagaContext.of(scope).isEmpty()
+                && coordinators(scope).clusterState().checksReceipts(settings.decisionBudget());
     }
 
     private static void markTimedOut(BranchScope scope) {

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallDecision;
+import dev.concordat.participant.internal.transaction.branch.CallIdentity;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,12 @@ public final class EnlistedCall implements OutgoingCall {
     /** The method of the request, if the calling thread waits for it. */
     private volatile @Nullable String blockingMethod;
 
+    /** The calls that had got no connection when this one was opened, and that it may be the retry of. */
+    private final List<BranchId> earlierUnconnected;
+
+    private volatile byte @Nullable [] body;
+    private volatile boolean sent;
+    private volatile boolean unconnected;
     private boolean ended;
     private volatile boolean succeeded;
     private volatile boolean undone;
@@ -65,6 +73,7 @@ public final class EnlistedCall implements OutgoingCall {
         this.scope = scope;
         this.branch = branch;
         this.address = address;
+        this.earlierUnconnected = scope.branches().calls().unconnected();
     }
 
     @Override
@@ -80,6 +89,12 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public void markBlocking(String method) {
         blockingMethod = method;
+    }
+
+    /** Each attempt of a multipart request has a new random boundary. */
+    @Override
+    public void setBody(byte @Nullable [] content, @Nullable String contentType) {
+        body = contentType != null && contentType.startsWith("multipart/") ? null : content;
     }
 
     @Override
@@ -228,6 +243,9 @@ public final class EnlistedCall implements OutgoingCall {
                     .filter(entry -> isCalleeBranch(entry.branch().value()))
                     .findFirst()
                     .ifPresent(entry -> calls.recordParticipant(address, entry.participant()));
+            if (succeeded && !earlierUnconnected.isEmpty()) {
+                scope.branches().calls().recordRetry(earlierUnconnected, identity());
+            }
         } catch (IllegalStateException e) {
             throw new BranchRefusedException(
                     scope.transaction(),
@@ -243,6 +261,17 @@ public final class EnlistedCall implements OutgoingCall {
                                     + ReceiptsHeader.NAME + " header that is not usable: " + e.getMessage());
             markLost(String.valueOf(e.getMessage()), describe("got a malformed response"));
         }
+    }
+
+    private CallIdentity identity() {
+        CRC32C checksum = new CRC32C();
+        Optional.ofNullable(body).ifPresent(checksum::update);
+        return new CallIdentity(
+                request.method(),
+                address.getRawPath(),
+                address.getRawQuery(),
+                checksum.getValue(),
+                calls.participantAt(address));
     }
 
     private static String join(@Nullable List<String> values) {
@@ -321,6 +350,16 @@ public final class EnlistedCall implements OutgoingCall {
     }
 
     @Override
+    public void markSent() {
+        sent = true;
+    }
+
+    @Override
+    public void noteCause(@Nullable Throwable failure) {
+        unconnected = ConnectFailures.isCauseOf(failure);
+    }
+
+    @Override
     public void onNoResponse(String problem) {
         if (end()) {
             String summary = describe("got no response (" + problem + ")");
@@ -379,7 +418,11 @@ public final class EnlistedCall implements OutgoingCall {
     }
 
     private void markLost(String detail, String summary) {
-        scope.branches().calls().recordLost(branch, calls.participantAt(address), detail, summary);
+        if (unconnected && !sent) {
+            scope.branches().calls().recordUnconnected(branch, identity(), detail, summary);
+        } else {
+            scope.branches().calls().recordLost(branch, calls.participantAt(address), detail, summary);
+        }
     }
 
     /** Adds the participant that has reported the failure. */

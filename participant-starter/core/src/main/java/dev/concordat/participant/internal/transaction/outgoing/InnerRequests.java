@@ -78,6 +78,7 @@ public final class InnerRequests {
         if (last == null) {
             outer.abandon();
         } else {
+            outer.noteCause(last.cause);
             outer.onNoResponse("an interceptor continued with another request");
         }
     }
@@ -89,6 +90,7 @@ public final class InnerRequests {
         private final URI target;
         private final boolean isRetry;
         private volatile boolean ended;
+        private volatile @Nullable Throwable cause;
 
         Attempt(String method, URI target, boolean isRetry) {
             this.method = method;
@@ -129,13 +131,23 @@ public final class InnerRequests {
                     outer.onResponse(status, headers);
                 } else if (status < FIRST_SERVER_ERROR && !voted && !isRetry) {
                     last = null;
+                } else {
+                    outer.markSent();
                 }
             }
         }
 
         @Override
+        public void noteCause(@Nullable Throwable failure) {
+            cause = failure;
+        }
+
+        @Override
         public void onNoResponse(String problem) {
             ended = true;
+            if (!ConnectFailures.isCauseOf(cause)) {
+                outer.markSent();
+            }
         }
 
         @Override

@@ -140,6 +140,16 @@ public record LenientCall(
     }
 
     @Override
+    public void noteCause(@Nullable Throwable failure) {
+        call.noteCause(failure);
+    }
+
+    @Override
+    public void markSent() {
+        call.markSent();
+    }
+
+    @Override
     public void abandon() {
         call.abandon();
     }

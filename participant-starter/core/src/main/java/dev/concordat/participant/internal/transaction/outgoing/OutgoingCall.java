@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One HTTP exchange during a global transaction. A client adapter replaces all {@link #REQUEST_HEADERS} with the header
- * of the call, sends the request, and then calls {@link #onResponse} or {@link #onNoResponse}.
+ * of the call, sends the request, and then calls {@link #onResponse}, {@link #onFailure} or {@link #onNoResponse}.
  */
 public sealed interface OutgoingCall extends CallAttempt
         permits ContextlessRead, EnlistedCall, InnerRequests.Attempt, ReadOnlyCall, SnapshotCall {
@@ -57,6 +57,9 @@ public sealed interface OutgoingCall extends CallAttempt
 
     /** Records, before the header is read, that the current thread sends a request with this method and waits for its response. */
     default void markBlocking(String method) {}
+
+    /** Records the body of the request, which distinguishes a retry from another call to the same URL. */
+    default void setBody(byte @Nullable [] body, @Nullable String contentType) {}
 
     /** Returns the header value for a client that may follow redirects automatically. */
     String header();

@@ -15,7 +15,7 @@ public final class Retries<A extends CallAttempt> {
 
     private static final int FIRST_ERROR = 400;
 
-    private record Failed<A>(A attempt, URI address, String problem) {}
+    private record Failed<A>(A attempt, URI address, Throwable failure) {}
 
     private @Nullable Failed<A> failed;
     private @Nullable Failed<A> repeated;
@@ -38,20 +38,24 @@ public final class Retries<A extends CallAttempt> {
     }
 
     public synchronized void onNoResponse(A attempt, URI address, Throwable failure) {
-        failed = new Failed<>(attempt, address, failure.getClass().getSimpleName());
+        if (!ConnectFailures.isCauseOf(failure)) {
+            attempt.markSent();
+        }
+        failed = new Failed<>(attempt, address, failure);
     }
 
     /** Call this before recording the response. An error does not show that the first request with this id did nothing. */
     public synchronized void onResponse(int status) {
         if (repeated != null && status >= FIRST_ERROR) {
-            repeated.attempt().onNoResponse(repeated.problem());
+            repeated.attempt().markSent();
+            repeated.attempt().onFailure(repeated.failure());
         }
     }
 
     /** Records that the client makes no more attempts. */
     public synchronized void end() {
         if (failed != null) {
-            failed.attempt().onNoResponse(failed.problem());
+            failed.attempt().onFailure(failed.failure());
             failed = null;
         }
     }

@@ -1,0 +1,28 @@
+package dev.concordat.participant.internal.transaction.outgoing;
+
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes that a client has failed to connect. That proves nothing about earlier attempts, which the client may hide. */
+final class ConnectFailures {
+
+    /** Causes can form a cycle. */
+    private static final int MAX_CAUSES = 20;
+
+    private ConnectFailures() {}
+
+    static boolean isCauseOf(@Nullable Throwable failure) {
+        return failure != null
+                && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .anyMatch(cause -> cause instanceof ConnectException
+                                || cause instanceof NoRouteToHostException
+                                || cause instanceof UnknownHostException
+                                || cause instanceof UnresolvedAddressException);
+    }
+}

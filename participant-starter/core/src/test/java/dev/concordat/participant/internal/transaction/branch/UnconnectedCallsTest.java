@@ -1,0 +1,127 @@
+package dev.concordat.participant.internal.transaction.branch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.BranchesHeader.Entry;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when a registry commits after a call that got no connection. */
+class UnconnectedCallsTest {
+
+    private static final ParticipantName SHOP = new ParticipantName("shop");
+    private static final ParticipantName STOCK = new ParticipantName("stock");
+    private static final CallIdentity RESERVE = new CallIdentity("POST", "/reservations", null, 0, STOCK);
+
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(SHOP, false);
+
+    private static void failToConnect(BranchRegistry caller) {
+        caller.calls().recordUnconnected(caller.calls().open(), RESERVE, "refused", "refused");
+    }
+
+    /** Makes a call that leaves a held branch. */
+    private static void succeed(BranchRegistry caller, CallIdentity identity, boolean withReceipt) {
+        List<BranchId> earlier = caller.calls().unconnected();
+        BranchId call = caller.calls().open();
+        caller.calls()
+                .recordResponse(
+                        call,
+                        new BranchesHeader(List.of(Entry.held(call, STOCK, "i-1"))),
+                        withReceipt ? Map.of(call, 7L) : Map.of());
+        caller.calls().recordRetry(earlier, identity);
+    }
+
+    private static boolean commits(BranchRegistry initiator) {
+        initiator.markReceiptsChecked();
+        return initiator.sealForCompletion() instanceof CompletionIntent.Commit;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retryCommitsOnlyIfEveryHeldBranchHasReceipts(boolean withReceipt) {
+        failToConnect(registry);
+        succeed(registry, RESERVE, withReceipt);
+
+        assertThat(commits(registry)).isEqualTo(withReceipt);
+    }
+
+    @Test
+    void retryAbortsUnlessTheCoordinatorsCheckReceipts() {
+        failToConnect(registry);
+        succeed(registry, RESERVE, true);
+
+        assertThat(registry.needsReceiptCheck()).isTrue();
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
+    }
+
+    @Test
+    void sameRequestToAnotherServiceIsNoRetry() {
+        failToConnect(registry);
+        succeed(registry, new CallIdentity("POST", "/reservations", null, 0, SHOP), true);
+
+        assertThat(commits(registry)).isFalse();
+    }
+
+    @Test
+    void retryDoesNotWithdrawACauseThatWasRead() {
+        failToConnect(registry);
+        assertThat(registry.rollbackCause()).isPresent();
+        succeed(registry, RESERVE, true);
+
+        assertThat(commits(registry)).isFalse();
+    }
+
+    @Test
+    void retryKeepsALaterCause() {
+        failToConnect(registry);
+        registry.setRollbackOnly(AbortCode.REQUESTED, "sold out");
+        succeed(registry, RESERVE, true);
+
+        assertThat(registry.rollbackCause().map(AbortCause::detail)).contains("sold out");
+    }
+
+    /** An older caller reads the asterisk, and aborts. */
+    @Test
+    void calleeReportsItsRetryAsFailedWorkInAnyBranch() {
+        BranchRegistry callee = BranchRegistry.ofCall(new BranchId("1"), SHOP);
+        failToConnect(callee);
+        succeed(callee, RESERVE, true);
+
+        assertThat(callee.sealAndReport().branches())
+                .noneMatch(entry -> entry.vote() == Vote.REFUSED)
+                .anyMatch(entry -> "failed-work * unconnected=1".equals(entry.cause()));
+    }
+
+    /** The id 1.1 is that of a nested call, whose notice an older callee has relayed. */
+    @ParameterizedTest
+    @CsvSource({"1, true", "1.1, false"})
+    void noticeCountsOnlyForTheCallThatItNames(String named, boolean commits) {
+        registry.calls().recordResponse(registry.calls().open(), notice(named));
+        succeed(registry, RESERVE, true);
+
+        assertThat(commits(registry)).isEqualTo(commits);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void errorAfterACalleesUnconnectedCallCommitsOnlyIfLostCallsAreTolerated(boolean tolerated) {
+        BranchRegistry initiator = BranchRegistry.ofInitiator(SHOP, tolerated);
+        initiator.calls().recordErrorResponse(initiator.calls().open(), notice("1"));
+        succeed(initiator, RESERVE, true);
+
+        assertThat(commits(initiator)).isEqualTo(tolerated);
+    }
+
+    private static BranchesHeader notice(String named) {
+        return new BranchesHeader(List.of(
+                new Entry(new BranchId("1.y"), SHOP, Vote.READ_ONLY, null, "failed-work * unconnected=" + named)));
+    }
+}
