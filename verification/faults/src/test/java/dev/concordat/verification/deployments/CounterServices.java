@@ -8,6 +8,7 @@ import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,7 +29,8 @@ final class CounterServices implements AutoCloseable {
 
     /** Libraries of the bookshop that would only slow the start down. */
     private static final Pattern UNUSED = Pattern.compile(
-            "hibernate|jpa|jakarta.persistence|-data-|-orm|spring-cloud|feign|(?<!grpc-)netty|reactor|webflux|webclient|codec|aspect");
+            "hibernate|jpa|jakarta.persistence|-data-|-orm|spring-cloud|feign|(?<!grpc-)netty|reactor|webflux|webclient|codec|aspect"
+                    + "|httpclient5|httpcore5|jetty|okhttp|flyway");
 
     private final Http http = new Http(ServiceProcess.LIMIT).withHeaders(SecurityConfiguration.CREDENTIALS);
     private final Path directory = temporaryDirectory();
@@ -41,7 +43,11 @@ final class CounterServices implements AutoCloseable {
     }
 
     private CounterServices(Class<?> application) {
-        this.jar = ServiceJar.of(application, classPath().toList(), directory);
+        this(application, classPath().toList());
+    }
+
+    private CounterServices(Class<?> application, List<Path> classPath) {
+        this.jar = ServiceJar.of(application, classPath, directory);
     }
 
     /** Runs another application with the starter of this build. */
@@ -51,9 +57,34 @@ final class CounterServices implements AutoCloseable {
 
     /** Uses the starter of a release. */
     CounterServices(Release release) {
-        List<Path> entries = new ArrayList<>(release.starter());
-        classPath().filter(Release::isShared).forEach(entries::add);
-        this.jar = ServiceJar.of(CounterApplication.class, entries, directory);
+        this(CounterApplication.class, classPath(release));
+    }
+
+    /** Runs another application with the starter of a release. */
+    static CounterServices of(Class<?> application, Release release) {
+        return new CounterServices(application, classPath(release));
+    }
+
+    /** Runs another application on Spring Boot 3.5, in the servlet container {@code jetty} or {@code undertow}. */
+    static CounterServices inContainer(Class<?> application, String container) throws IOException {
+        List<Path> entries = new ArrayList<>(List.of(Path.of("target/test-classes")));
+        readClassPath("../boot-3.5")
+                .filter(entry -> isUsed(entry) && !entry.toString().matches(".*(tomcat|actuator)[^/]*"))
+                .forEach(entries::add);
+        readClassPath("../containers/boot-3.5")
+                .filter(entry -> !entry.toString().contains(container.equals("jetty") ? "undertow" : "eclipse/jetty"))
+                .forEach(entries::add);
+        return new CounterServices(application, entries);
+    }
+
+    private static Stream<Path> readClassPath(String module) throws IOException {
+        String entries = Files.readString(Path.of(module, "target/classpath.txt"));
+        return Stream.of(entries.strip().split(File.pathSeparator)).map(Path::of);
+    }
+
+    private static List<Path> classPath(Release release) {
+        return Stream.concat(release.starter().stream(), classPath().filter(Release::isShared))
+                .toList();
     }
 
     /**
@@ -93,8 +124,11 @@ final class CounterServices implements AutoCloseable {
     }
 
     private static Stream<Path> classPath() {
-        return ServiceJar.classPath().stream().filter(entry -> !UNUSED.matcher(String.valueOf(entry.getFileName()))
-                .find());
+        return ServiceJar.classPath().stream().filter(CounterServices::isUsed);
+    }
+
+    private static boolean isUsed(Path entry) {
+        return !UNUSED.matcher(String.valueOf(entry.getFileName())).find();
     }
 
     private static Path temporaryDirectory() {

@@ -35,7 +35,8 @@ final class ScriptServices implements AutoCloseable {
 
     /** Libraries of the bookshop that would only slow the start down. */
     private static final Pattern UNUSED = Pattern.compile(
-            "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|artemis|grpc|eclipse|hibernate|jpa|jakarta.persistence|-orm");
+            "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|artemis|grpc|eclipse|hibernate|jpa|jakarta.persistence|-orm"
+                    + "|httpclient5|httpcore5|jetty|okhttp|flyway");
 
     private final Http http = new Http(ServiceProcess.LIMIT);
     private final Path directory = Files.createTempDirectory("concordat-scripts-");

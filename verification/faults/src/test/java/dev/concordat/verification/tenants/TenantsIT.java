@@ -45,7 +45,8 @@ class TenantsIT {
     private static final String ROWS = "select concat(id, ' ', wanted, ' ', tenant, ' ', seen) from %snote";
     private static final String SETTING = "current_setting('app.tenant')";
     private static final Pattern UNUSED = Pattern.compile(
-            "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|security|artemis|grpc|eclipse");
+            "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|security|artemis|grpc|eclipse"
+                    + "|httpclient5|httpcore5|jetty|okhttp|flyway");
     private static final int CLIENTS = 12;
     private static final int ORDERS = 60;
 

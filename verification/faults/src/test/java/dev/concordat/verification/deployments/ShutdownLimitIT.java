@@ -1,0 +1,101 @@
+package dev.concordat.verification.deployments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.site.PlainCaller;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.support.JavaProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the shutdown of a callee ends, although calls are stuck or keep arriving. */
+@Tag("exhaustive")
+class ShutdownLimitIT {
+
+    private static final String LIMIT = "spring.lifecycle.timeout-per-shutdown-phase";
+
+    @AutoClose
+    private final CounterServices services = CounterServices.of(LedgerApplication.class);
+
+    @Test
+    void webServerDoesNotWaitAgainForAStuckCall() throws IOException, SQLException {
+        Ledgers ledger = Ledgers.create("stuck_call");
+        JavaProcess callee = ledger.start(
+                services,
+                Map.of(
+                        LIMIT,
+                        "4s",
+                        "concordat.participant.lock-timeout",
+                        "0",
+                        "logging.level.org.springframework.context.support",
+                        "info"));
+        ServiceProcess.awaitReady(callee);
+
+        try (Connection lock = ledger.database().connect();
+                Statement statement = lock.createStatement()) {
+            lock.setAutoCommit(false);
+            statement.execute("lock table entry");
+            var unused = begin().callAsync(callee.url() + "/entries/stuck", "");
+            ledger.awaitLockWait();
+            callee.terminate();
+            callee.awaitExit(ServiceProcess.LIMIT);
+        }
+
+        assertThat(Files.readString(callee.log())).doesNotContain("after timeout of 4000ms");
+        assertThat(ledger.entries("")).isEmpty();
+    }
+
+    /** The limit is longer than the test waits. */
+    @Test
+    void onlyInstanceStopsUnderContinuingTrafficAndKeepsWhatItHasCommitted() {
+        Ledgers ledger = Ledgers.create("continuing_traffic");
+        JavaProcess callee = ledger.start(services, Map.of(LIMIT, "1h"));
+        ServiceProcess.awaitReady(callee);
+        AtomicInteger commits = new AtomicInteger();
+
+        try (ExecutorService callers = Executors.newCachedThreadPool()) {
+            try {
+                for (String name : List.of("a", "b", "c", "d", "e", "f")) {
+                    callers.execute(() -> commitRepeatedly(callee, name, commits));
+                }
+                await().atMost(ServiceProcess.LIMIT).until(() -> commits.get() > 20);
+                callee.terminate();
+                callee.awaitExit(ServiceProcess.LIMIT);
+            } finally {
+                callee.kill();
+            }
+        }
+
+        assertThat(ledger.entries("")).hasSize(commits.get());
+    }
+
+    private static void commitRepeatedly(JavaProcess callee, String name, AtomicInteger commits) {
+        while (callee.isAlive()) {
+            PlainCaller caller = begin();
+            try {
+                caller.call(callee.url() + "/entries/" + name);
+                commits.addAndGet(caller.commit(1).status() == 200 ? 1 : 0);
+            } catch (CompletionException stopped) {
+                caller.decide("abort", "{}");
+            }
+        }
+    }
+
+    private static PlainCaller begin() {
+        return PlainCaller.begin(SharedServers.shared().coordinator());
+    }
+}
