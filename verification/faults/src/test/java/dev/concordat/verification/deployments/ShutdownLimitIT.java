@@ -8,10 +8,10 @@ import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -31,31 +31,27 @@ class ShutdownLimitIT {
     @AutoClose
     private final CounterServices services = CounterServices.of(LedgerApplication.class);
 
+    /** The call waits for another server, because the rollback of its conversation would end a wait in the database. */
     @Test
-    void webServerDoesNotWaitAgainForAStuckCall() throws IOException, SQLException {
+    void webServerDoesNotWaitAgainForAStuckCall() throws IOException {
         Ledgers ledger = Ledgers.create("stuck_call");
         JavaProcess callee = ledger.start(
-                services,
-                Map.of(
-                        LIMIT,
-                        "4s",
-                        "concordat.participant.lock-timeout",
-                        "0",
-                        "logging.level.org.springframework.context.support",
-                        "info"));
+                services, Map.of(LIMIT, "4s", "logging.level.org.springframework.context.support", "info"));
         ServiceProcess.awaitReady(callee);
 
-        try (Connection lock = ledger.database().connect();
-                Statement statement = lock.createStatement()) {
-            lock.setAutoCommit(false);
-            statement.execute("lock table entry");
-            var unused = begin().callAsync(callee.url() + "/entries/stuck", "");
-            ledger.awaitLockWait();
-            callee.terminate();
-            callee.awaitExit(ServiceProcess.LIMIT);
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            silent.setSoTimeout((int) ServiceProcess.LIMIT.toMillis());
+            var unused =
+                    begin().callAsync(callee.url() + "/relay/stuck?to=http://127.0.0.1:" + silent.getLocalPort(), "");
+            try (Socket stuck = silent.accept()) {
+                callee.terminate();
+                callee.awaitExit(ServiceProcess.LIMIT);
+            }
         }
 
-        assertThat(Files.readString(callee.log())).doesNotContain("after timeout of 4000ms");
+        assertThat(Files.readString(callee.log()))
+                .contains("after timeout of 1000ms")
+                .doesNotContain("after timeout of 4000ms");
         assertThat(ledger.entries("")).isEmpty();
     }
 
