@@ -81,7 +81,7 @@
     <!-- The JUnit tags that this build selects (empty for all) and leaves out; CONTRIBUTING.md lists them. A method
          tagged smoke runs although its class is tagged long. -->
     <tags.included></tags.included>
-    <tags.excluded>long &amp; !smoke,exhaustive,soak,lint</tags.excluded>
+    <tags.excluded>long &amp; !smoke,exhaustive,soak,starved,lint</tags.excluded>
     <it.included>${tags.included}</it.included>
     <it.excluded>${tags.excluded}</it.excluded>
     <unit.included>${tags.included}</unit.included>
@@ -675,7 +675,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <tags.excluded>long &amp; !smoke,exhaustive,soak</tags.excluded>
+        <tags.excluded>long &amp; !smoke,exhaustive,soak,starved</tags.excluded>
         <long.skip>false</long.skip>
         <spotless.check.skip>false</spotless.check.skip>
         <main.checks>${error-prone}</main.checks>
@@ -716,7 +716,7 @@
       <id>long</id>
       <properties>
         <training.skip>false</training.skip>
-        <tags.excluded>exhaustive,soak</tags.excluded>
+        <tags.excluded>exhaustive,soak,starved</tags.excluded>
         <!-- The second batch of 50 plans includes a restart. -->
         <probe.runs>100</probe.runs>
         <simulation.seeds>2000</simulation.seeds>
@@ -730,7 +730,7 @@
       <id>exhaustive</id>
       <properties>
         <training.skip>false</training.skip>
-        <tags.excluded>soak</tags.excluded>
+        <tags.excluded>soak,starved</tags.excluded>
         <services.limit></services.limit>
         <simulation.seeds>2000</simulation.seeds>
         <fuzz.inputs></fuzz.inputs>
