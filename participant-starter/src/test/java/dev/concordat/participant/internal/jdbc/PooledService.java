@@ -1,23 +1,31 @@
 package dev.concordat.participant.internal.jdbc;
 
+import static org.awaitility.Awaitility.await;
+
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
+import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 import org.springframework.boot.WebApplicationType;
@@ -63,6 +71,7 @@ public final class PooledService implements AutoCloseable {
                         "--spring.autoconfigure.exclude=" + RunningNotes.RESILIENCE4J,
                         "--concordat.defaults=2027-3",
                         "--concordat.coordinator.urls=" + coordinator.url(),
+                        "--concordat.participant.drain=0s",
                         "--concordat.recovery.grace=1h");
     }
 
@@ -72,6 +81,8 @@ public final class PooledService implements AutoCloseable {
         pool.setUsername(database.user());
         pool.setPassword(database.password());
         pool.setMaximumPoolSize(size);
+        // After the loss of a host, each idle connection takes this long to fail.
+        pool.setValidationTimeout(500);
         return pool;
     }
 
@@ -102,6 +113,34 @@ public final class PooledService implements AutoCloseable {
                 .toList();
     }
 
+    /** Executes {@code sql} in one call of a new global transaction, and returns the branch that stays open until its vote. */
+    public BranchKey hold(String sql, String name) {
+        BranchKey call = newKey("1");
+        BranchRegistry registry = BranchRegistry.ofCall(call.branch(), JdbcFixture.OWNER.participant());
+        BranchScope scope = new BranchScope(
+                call.transaction(),
+                registry,
+                Duration.ofMinutes(1),
+                System::nanoTime,
+                PrepareMode.ON_REQUEST,
+                OwningCluster.STANDARD);
+        HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
+        try (BranchScope.Binding binding = scope.bind()) {
+            new TransactionTemplate(new JdbcTransactionManager(dataSource(name)))
+                    .executeWithoutResult(status -> new JdbcTemplate(dataSource(name)).execute(sql));
+            outcome = HeldEnlistment.Outcome.KEPT;
+        } finally {
+            scope.enlistments().endAll(outcome);
+        }
+        return call;
+    }
+
+    public int heldTransactions() {
+        return context.getBean(Databases.class).all().stream()
+                .mapToInt(database -> database.resource().held().admission().size())
+                .sum();
+    }
+
     public DataSource dataSource(String name) {
         return context.getBean(name, DataSource.class);
     }
@@ -124,6 +163,18 @@ public final class PooledService implements AutoCloseable {
 
     public Object send(Order order, BranchKey key) {
         return resource().execute(order, key).result();
+    }
+
+    public CompletableFuture<Object> sendAsync(Order order, BranchKey key) {
+        return CompletableFuture.supplyAsync(() -> send(order, key), task -> new Thread(task).start());
+    }
+
+    /** Repeats an order until it gets a final result, as the coordinator does. */
+    public Object deliver(Order order, BranchKey key) {
+        return await().atMost(Duration.ofSeconds(40))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(() -> send(order, key), result -> result != CommitResult.RETRY && result != AbortResult.RETRY);
     }
 
     public Health health() {

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
@@ -21,6 +22,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The held messages of one database, and the fence rows that prove the outcomes of their branches. Thread-safe. */
 final class HeldStore {
+
+    /** Ends the wait for an earlier attempt in the server, before the network timeout would leave its session behind. */
+    private static final int FINISH_TIMEOUT_SECONDS = 3;
 
     private final DataSource dataSource;
     private final OutboxTable table;
@@ -42,7 +46,8 @@ final class HeldStore {
     /** Stores a message durably; false if the branch has ended or already has this message. */
     boolean insert(Message message, BranchKey branch, Duration timeout) {
         try {
-            return inDurableTransaction(connection -> {
+            // No order repeats this, so it gets more time.
+            return inDurableTransaction(NetworkTimeouts.extended(dataSource), connection -> {
                 if (outcome(OutboxTable.jdbc(connection), branch).isPresent()) {
                     return false;
                 }
@@ -81,8 +86,9 @@ final class HeldStore {
 
     /** Records an outcome unless one exists, and atomically releases or deletes the messages. Returns the outcome that is stored. */
     FenceKind finish(BranchKey branch, List<Long> ids, FenceKind requested) {
-        return inDurableTransaction(connection -> {
+        return inDurableTransaction(dataSource, connection -> {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
+            jdbc.setQueryTimeout(FINISH_TIMEOUT_SECONDS);
             String insert = requested == FenceKind.WORK
                     ? fence.insertWork(owner, branch)
                     : fence.insertTombstone(owner, branch);
@@ -114,8 +120,8 @@ final class HeldStore {
     }
 
     /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
-    private <T> T inDurableTransaction(Function<Connection, T> work) {
-        try (Connection connection = dataSource.getConnection()) {
+    private <T> T inDurableTransaction(DataSource connections, Function<Connection, T> work) {
+        try (Connection connection = connections.getConnection()) {
             return BorrowedConnection.inTransaction(connection, () -> {
                 String durable = table.dialect().durableClause();
                 if (!durable.isEmpty()) {

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,10 @@ import org.springframework.util.function.SingletonSupplier;
 public final class OutboxStore {
 
     private final DataSource dataSource;
+
+    /** The same connections, for the statements that read the backlog or that no order repeats. */
+    private final DataSource patient;
+
     private final String owner;
     private final boolean create;
     private final SingletonSupplier<FenceTable> fence = SingletonSupplier.of(this::locateFence);
@@ -43,6 +48,7 @@ public final class OutboxStore {
 
     OutboxStore(DataSource dataSource, String owner, boolean create) {
         this.dataSource = dataSource;
+        this.patient = NetworkTimeouts.extended(dataSource);
         this.owner = owner;
         this.create = create;
     }
@@ -50,7 +56,7 @@ public final class OutboxStore {
     OutboxTable table() {
         OutboxTable cached = table;
         if (cached == null) {
-            try (Connection connection = dataSource.getConnection()) {
+            try (Connection connection = patient.getConnection()) {
                 cached = OutboxTable.locate(connection, owner, create);
             } catch (SQLException e) {
                 throw new DataAccessResourceFailureException("Could not look up the table " + OutboxTable.NAME, e);
@@ -74,7 +80,7 @@ public final class OutboxStore {
     }
 
     JdbcTemplate jdbc() {
-        return new JdbcTemplate(dataSource);
+        return new JdbcTemplate(patient);
     }
 
     /** Runs the work and returns its result; empty if another instance is publishing this channel's messages. */
@@ -82,7 +88,7 @@ public final class OutboxStore {
         addConnectionFor(channel);
         OutboxTable outboxTable = table();
         long lock = Message.lane(outboxTable.name(), (owner + "/" + channel).getBytes(StandardCharsets.UTF_8));
-        try (Connection connection = dataSource.getConnection()) {
+        try (Connection connection = patient.getConnection()) {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
             // A session lock ends with a process that is killed, and keeps no transaction open while a broker is slow.
             if (!Boolean.TRUE.equals(jdbc.queryForObject(outboxTable.dialect().tryLock(), Boolean.class, lock))) {
@@ -110,7 +116,7 @@ public final class OutboxStore {
     /** Stores messages that wait for no outcome. */
     public void insert(List<Message> messages) {
         OutboxTable outboxTable = table();
-        try (Connection connection = dataSource.getConnection()) {
+        try (Connection connection = patient.getConnection()) {
             OutboxTable.insert(connection, outboxTable.name(), owner, messages, null, Duration.ZERO);
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("Could not store a message in the outbox", e);

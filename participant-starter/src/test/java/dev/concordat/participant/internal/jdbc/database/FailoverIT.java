@@ -174,6 +174,11 @@ class FailoverIT {
             assertThat(key.branch().value()).isEqualTo("1");
             assertThat(service.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
             assertThat(service.health().getStatus()).isEqualTo(Status.UP);
+            assertThat(service.health().getDetails().toString()).contains("replicationWarnings");
+            synchronousStandbys("*", "sync");
+            assertThat(service.health().getDetails().toString()).doesNotContain("replicationWarnings");
+            synchronousStandbys("", "async");
+            assertThat(service.health().getDetails().toString()).contains("synchronous_standby_names is empty");
         }
     }
 

@@ -48,7 +48,7 @@ class XaConversationCostIT extends ConversationCostContract {
 
     @Override
     protected int phaseTwoElsewhere() {
-        return 5;
+        return 6;
     }
 
     @Override
@@ -63,11 +63,11 @@ class XaConversationCostIT extends ConversationCostContract {
 
     /**
      * The driver switches auto-commit off in the first call, and on again after the vote. MySQL has no compound
-     * statements, so each statement is a round trip.
+     * statements, so each statement is a round trip. The commit first checks the server's role.
      */
     @Override
     protected Cost expected() {
-        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 2) : new Cost(5, 2, 5, 1);
+        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 3) : new Cost(5, 2, 5, 2);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
@@ -78,12 +78,12 @@ class XaConversationCostIT extends ConversationCostContract {
 
     @Test
     void branchSendsAFixedNumberOfStatements() {
-        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 19 : 11);
+        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 12);
     }
 
     @Test
     void strictModeAddsTwoStatementsOnMySql() {
         assertThat(countInBranch(STATEMENT, new ScopePolicy(true, true)))
-                .isEqualTo(MySqlServer.shared().isMariaDb() ? 19 : 13);
+                .isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 14);
     }
 }

@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.LostHost;
+import dev.concordat.participant.internal.jdbc.MovingHost;
+import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -16,8 +20,10 @@ import dev.concordat.verification.support.NeedsLocalMySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Kills a primary that has prepared branches, and promotes its replica. */
+/** Kills, cuts off or demotes a primary that has prepared branches, and promotes its replica. */
 @Tag("long")
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
@@ -90,6 +97,50 @@ class XaFailoverIT {
                     .hasMessageContaining("too late");
             assertThat(restarted.notes()).containsExactly("committed", "finished", "later");
             assertThat(restarted.inDoubt()).isEmpty();
+        }
+    }
+
+    @Test
+    void aServiceResumesAfterThePacketsOfItsPrimaryAreDropped() {
+        LostHost.verify(database, servers.primary.port(), servers.replica.port(), servers::promote);
+
+        try (XaFixture promoted = new XaFixture(servers.onReplica(database))) {
+            assertThat(promoted.notes()).containsExactly("later", "prepared");
+            assertThat(promoted.inDoubt()).isEmpty();
+        }
+    }
+
+    /** The sessions of phase two have written before, and the server would accept their XA COMMIT. */
+    @Test
+    void phaseTwoLeavesADemotedPrimaryUnchangedAndFollowsItsHostName() {
+        try (MovingHost host = new MovingHost(servers.primary.port());
+                PooledService service = new PooledService(Map.of("orders", host.route(database)), 2)) {
+            List<BranchKey> keys = Stream.of("before", "committed", "aborted")
+                    .map(text -> service.call("insert into note (text) values ('" + text + "')", "orders")
+                            .get(0))
+                    .toList();
+            assertThat(service.send(Order.COMMIT, keys.get(0))).isEqualTo(CommitResult.DONE);
+
+            servers.primary.execute("set global read_only = ON");
+            assertThatThrownBy(() -> service.send(Order.COMMIT, keys.get(1))).hasMessageContaining("read-only");
+            assertThat(service.send(Order.ABORT, keys.get(2))).isEqualTo(AbortResult.RETRY);
+            servers.promote();
+            host.moveTo(servers.replica.port());
+
+            assertThat(service.deliver(Order.COMMIT, keys.get(1))).isEqualTo(CommitResult.DONE);
+            assertThat(service.deliver(Order.ABORT, keys.get(2))).isEqualTo(AbortResult.DONE);
+            BranchKey later = await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(
+                            () -> service.call("insert into note (text) values ('later')", "orders")
+                                    .get(0),
+                            Objects::nonNull);
+            assertThat(service.deliver(Order.COMMIT, later)).isEqualTo(CommitResult.DONE);
+        }
+        assertThat(new JdbcTemplate(JdbcFixture.dataSource(servers.primary.admin())).queryForList("xa recover"))
+                .hasSize(2);
+        try (XaFixture promoted = new XaFixture(servers.onReplica(database))) {
+            assertThat(promoted.notes()).containsExactly("before", "committed", "later");
         }
     }
 

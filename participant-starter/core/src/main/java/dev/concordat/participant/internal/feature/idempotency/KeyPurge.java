@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
 import dev.concordat.protocol.ParticipantName;
@@ -71,7 +72,7 @@ final class KeyPurge implements PurgedTable<String> {
     }
 
     private <T> T inTransaction(Function<JdbcTemplate, T> work) {
-        return transactions.independently(jdbc -> {
+        return transactions.independently(NetworkTimeouts.LONG, jdbc -> {
             dialect.forceIndexScans(jdbc);
             return work.apply(jdbc);
         });

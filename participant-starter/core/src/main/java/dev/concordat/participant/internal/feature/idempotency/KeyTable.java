@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.protocol.ParticipantName;
@@ -105,7 +106,7 @@ final class KeyTable {
     }
 
     void finishStep(BranchKey step, boolean committed) {
-        transactions.independently(jdbc -> pending().finishStep(jdbc, step, committed));
+        transactions.independently(NetworkTimeouts.SHORT, jdbc -> pending().finishStep(jdbc, step, committed));
     }
 
     private PendingResults pending() {

@@ -1,9 +1,11 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
+import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -57,6 +59,11 @@ final class KeyTransactions {
     /** Commits the work immediately, outside any global transaction. */
     <T> T independently(Function<JdbcTemplate, T> work) {
         return ExemptWrites.call(() -> application.run(work));
+    }
+
+    /** As {@link #independently}, with a network timeout, for a thread of the starter. */
+    <T> T independently(Duration timeout, Function<JdbcTemplate, T> work) {
+        return LimitedBorrow.call(timeout, () -> independently(work));
     }
 
     /** As {@link #independently}, for work that a transaction must finish before it can release its locks. */

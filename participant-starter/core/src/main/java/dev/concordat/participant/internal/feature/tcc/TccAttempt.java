@@ -82,7 +82,7 @@ final class TccAttempt {
     }
 
     private Optional<State> closeWith(List<ContextValue> restored) throws Throwable {
-        return database.inIndependentTransaction(TccDatabase.REQUIRES_NEW, status -> close(status, restored));
+        return database.inHandlerTransaction(status -> close(status, restored));
     }
 
     /** Rolls back if a handler is due and needs another context than {@code restored}. */
@@ -140,6 +140,7 @@ final class TccAttempt {
         try {
             Runnable resetLimit = database.store().limitLockWaits();
             try {
+                database.liftLimit();
                 handlers.run(branch, call, finalState == State.CONFIRMED);
                 // JPA's writes must happen within the limit too.
                 status.flush();

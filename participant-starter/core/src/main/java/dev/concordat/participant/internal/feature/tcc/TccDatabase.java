@@ -1,14 +1,22 @@
 package dev.concordat.participant.internal.feature.tcc;
 
+import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
+import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -33,8 +41,10 @@ final class TccDatabase {
         this.jdbcManager = new DataSourceTransactionManager(dataSource);
         this.manager = manager;
         this.dataSource = dataSource;
-        this.creatingStore = SingletonSupplier.of(() -> schema.open(dataSource));
-        this.store = SingletonSupplier.of(() -> schema.openIfPresent(dataSource));
+        this.creatingStore =
+                SingletonSupplier.of(() -> LimitedBorrow.call(NetworkTimeouts.LONG, () -> schema.open(dataSource)));
+        this.store = SingletonSupplier.of(
+                () -> LimitedBorrow.call(NetworkTimeouts.LONG, () -> schema.openIfPresent(dataSource)));
     }
 
     /** Notes that a method uses this database. Until then, a missing table is not created and means that there are no records. */
@@ -74,23 +84,50 @@ final class TccDatabase {
 
     /** Runs the starter's own statements in a new local transaction. It avoids a JPA manager, which may need a tenant. */
     <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Work<T, E> work) throws E {
+        return inStoreTransaction(NetworkTimeouts.SHORT, work);
+    }
+
+    <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Duration timeout, Work<T, E> work) throws E {
         // Only the application's manager can suspend its own transaction.
-        return run(
-                TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, REQUIRES_NEW, work);
+        return runLimited(
+                TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, timeout, work);
+    }
+
+    /** Runs the starter's statements in a new local transaction, in which a handler may follow after {@link #liftLimit}. */
+    <T extends @Nullable Object, E extends Throwable> T inHandlerTransaction(Work<T, E> work) throws E {
+        return runLimited(manager, NetworkTimeouts.SHORT, work);
+    }
+
+    /** Gives the connection of the thread's transaction its own network timeout back. */
+    void liftLimit() throws SQLException {
+        Connection connection = DataSourceUtils.getConnection(dataSource);
+        try {
+            EnlistingConnection.liftLimit(connection);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, dataSource);
+        }
     }
 
     /** Runs the application's work in a new local transaction, outside any global one. */
     <T extends @Nullable Object, E extends Throwable> T inIndependentTransaction(
             TransactionDefinition definition, Work<T, E> work) throws E {
-        return run(manager, definition, work);
+        return run(manager, () -> manager.getTransaction(definition), work);
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T runLimited(
+            PlatformTransactionManager transactionManager, Duration timeout, Work<T, E> work) throws E {
+        return run(
+                transactionManager,
+                () -> LimitedBorrow.call(timeout, () -> transactionManager.getTransaction(REQUIRES_NEW)),
+                work);
     }
 
     private <T extends @Nullable Object, E extends Throwable> T run(
-            PlatformTransactionManager transactionManager, TransactionDefinition definition, Work<T, E> work) throws E {
+            PlatformTransactionManager transactionManager, Supplier<TransactionStatus> begin, Work<T, E> work)
+            throws E {
         try (BranchScope.Binding exemption = ExemptWrites.begin()) {
             store();
-            return complete(
-                    transactionManager, transactionManager.getTransaction(definition), requireBoundConnection(work));
+            return complete(transactionManager, begin.get(), requireBoundConnection(work));
         }
     }
 

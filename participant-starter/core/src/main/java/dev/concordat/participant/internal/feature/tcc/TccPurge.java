@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.feature.tcc;
 
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows.Branch;
@@ -39,7 +40,7 @@ final class TccPurge implements PurgedTable<Branch> {
                 + store.sql().ageMillis("t.created_at") + ") end";
         String detail = "case when " + TccStore.OPEN + " or " + fenceAge + " is not null then 'needed' else '"
                 + PURGEABLE + "' end";
-        return database.inStoreTransaction(status -> rows().read(from, limit, age, detail));
+        return database.inStoreTransaction(NetworkTimeouts.LONG, status -> rows().read(from, limit, age, detail));
     }
 
     @Override
@@ -48,7 +49,7 @@ final class TccPurge implements PurgedTable<Branch> {
                 expired.stream().filter(key -> key.detail().equals(PURGEABLE)).toList();
         return keys.isEmpty()
                 ? Set.of()
-                : database.inStoreTransaction(status -> {
+                : database.inStoreTransaction(NetworkTimeouts.LONG, status -> {
                     rows().delete(keys, "not " + TccStore.OPEN);
                     return Set.copyOf(keys);
                 });

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.CompletingTransaction;
@@ -57,7 +59,9 @@ final class TccResource {
         this.handlers = handlers;
         this.scan = scan;
         this.group = new GroupConfirm(
-                keys -> ExemptWrites.call(() -> database.store().confirmAll(keys)), BATCH_TIMEOUT);
+                keys -> ExemptWrites.call(() -> LimitedBorrow.call(
+                        NetworkTimeouts.SHORT, () -> database.store().confirmAll(keys))),
+                BATCH_TIMEOUT);
     }
 
     TccDatabase database() {

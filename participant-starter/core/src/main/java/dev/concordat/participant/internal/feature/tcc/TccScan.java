@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
@@ -63,8 +64,8 @@ final class TccScan {
         if (closed || !due || !database.isSupported()) {
             return List.of();
         }
-        List<TccStore.OpenRecord> found =
-                database.inStoreTransaction(status -> database.store().listOpen(full));
+        List<TccStore.OpenRecord> found = database.inStoreTransaction(
+                NetworkTimeouts.LONG, status -> database.store().listOpen(full));
         lastScan =
                 found.stream().filter(openRecord -> !openRecord.isWaitingStep()).toList();
         if (full) {

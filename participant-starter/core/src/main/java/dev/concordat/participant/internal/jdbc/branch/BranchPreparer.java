@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.branch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.NoResponseException;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
@@ -32,6 +33,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
     private final @Nullable BranchKey callerKey;
     private final boolean onReplica;
     private final Runnable beforePrepare;
+    private final VoteWaits waits;
     private boolean endedExternally;
     private @Nullable Exception failure;
 
@@ -53,7 +55,8 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
             SlotAllocator.Slot slot,
             @Nullable BranchKey callerKey,
             boolean onReplica,
-            Runnable beforePrepare) {
+            Runnable beforePrepare,
+            VoteWaits waits) {
         this.start = start;
         this.openBranch = openBranch;
         this.branches = branches;
@@ -61,6 +64,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         this.callerKey = callerKey;
         this.onReplica = onReplica;
         this.beforePrepare = beforePrepare;
+        this.waits = waits;
     }
 
     /**
@@ -74,8 +78,11 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         PreparePlan plan = new PreparePlan(start.owner(), start.key());
         Step step = plan.start();
         while (!(step instanceof Step.Voted voted)) {
-            if (step instanceof Step.PrepareTransaction && onePhase != null && !onReplica) {
-                Optional<OnePhaseCommit.Result> onePhaseResult = onePhase.tryCommit(connection, this);
+            if (step instanceof Step.PrepareTransaction
+                    && onePhase != null
+                    && !onReplica
+                    && branches.watch().voteRefusal().isEmpty()) {
+                Optional<OnePhaseCommit.Result> onePhaseResult = onePhase.tryCommit(connection, this, waits);
                 if (onePhaseResult.isPresent()) {
                     return new Result(
                             equivalentVote(onePhaseResult.get().outcome()),
@@ -110,7 +117,12 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         try {
             return execute(step, plan, connection, timeLeft);
         } catch (SQLException | RuntimeException e) {
-            failure = e instanceof SQLException sqlException ? openBranch.translateVoteFailure(sqlException) : e;
+            if (failure instanceof NoResponseException cause) {
+                // The lookup has failed for the same reason.
+                cause.addSuppressed(e);
+            } else {
+                failure = e instanceof SQLException sqlException ? openBranch.translateVoteFailure(sqlException) : e;
+            }
             return plan.onFailure(e instanceof SQLException sqlException && openBranch.isOutcomeUnknown(sqlException));
         }
     }
@@ -121,17 +133,20 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
                 throw Refusals.sessionSwitched(start.key().transaction());
             }
             return plan.onWriteCheck(
-                    openBranch.needsPrepare(connection, timeLeft, this),
+                    waits.call(() -> openBranch.needsPrepare(connection, timeLeft, this)),
                     timeLeft.isZero() ? timeLeft : openBranch.timeout(timeLeft));
         }
         if (step instanceof Step.CommitReadOnly) {
-            openBranch.commitReadOnly(connection);
+            waits.run(() -> openBranch.commitReadOnly(connection));
             return plan.onCommitted();
         }
         if (step instanceof Step.PrepareTransaction prepareTransaction) {
+            branches.watch().voteRefusal().ifPresent(reason -> {
+                throw BranchRefusedException.overloaded(start.key().transaction(), reason, null);
+            });
             refuseLateWork();
             beforePrepare.run();
-            openBranch.prepare(connection, prepareTransaction.gid(), this);
+            waits.run(() -> openBranch.prepare(connection, prepareTransaction.gid(), this));
             return plan.onPrepared();
         }
         if (step instanceof Step.FindPrepared find) {
@@ -180,7 +195,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         }
         try {
             // Otherwise the caller's cleanup, which turns auto-commit back on, would commit the remaining work.
-            openBranch.rollBack(connection);
+            waits.run(() -> openBranch.rollBack(connection));
         } catch (SQLException e) {
             thrown.addSuppressed(e);
         }

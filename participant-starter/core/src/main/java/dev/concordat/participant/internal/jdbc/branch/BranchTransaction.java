@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.branch;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -71,6 +72,11 @@ public final class BranchTransaction {
         return start.driver();
     }
 
+    /** Whether the transaction ran on a primary that this one has replaced. */
+    public boolean isLostTo(DatabaseIdentity primary) {
+        return !start.session().standby() && start.session().database().isReplacedBy(primary);
+    }
+
     public BranchSnapshot snapshot() {
         return snapshot;
     }
@@ -135,7 +141,10 @@ public final class BranchTransaction {
     public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
         stopMonitoring();
         try {
-            return new BranchPreparer(start, openBranch, branches(), slot, callerKey, location.replica(), beforePrepare)
+            VoteWaits waits =
+                    new VoteWaits(start, openBranch.sessionId(), branches().watch(), connection, timeLeft);
+            return new BranchPreparer(
+                            start, openBranch, branches(), slot, callerKey, location.replica(), beforePrepare, waits)
                     .vote(connection, timeLeft, onePhase);
         } finally {
             slot.onEnd();

@@ -51,35 +51,35 @@ final class OnePhaseCommitter implements OnePhaseOutcome.Fence {
     }
 
     /** Returns empty, without sending anything, if the transaction needs two phases. */
-    Optional<OnePhaseCommit.Result> tryCommit(Connection connection, OpenBranch.VoteContext context) {
+    Optional<OnePhaseCommit.Result> tryCommit(Connection connection, OpenBranch.VoteContext context, VoteWaits waits) {
         if (!registry.trySealForOnePhase(key.branch())) {
             return Optional.empty();
         }
         // Stays if an Error interrupts the commit.
         state.setResult(result(OnePhaseOutcome.UNKNOWN, null));
-        state.setResult(commit(connection, context));
+        state.setResult(commit(connection, context, waits));
         return state.result();
     }
 
-    private OnePhaseCommit.Result commit(Connection connection, OpenBranch.VoteContext context) {
+    private OnePhaseCommit.Result commit(Connection connection, OpenBranch.VoteContext context, VoteWaits waits) {
         try {
-            branch.commitOnePhase(connection, fenceKey, context);
+            waits.run(() -> branch.commitOnePhase(connection, fenceKey, context));
             return result(OnePhaseOutcome.COMMITTED, null);
         } catch (SQLException e) {
             boolean rejected = !branch.isOutcomeUnknown(e);
-            return rollBack(connection, e) && rejected
+            return rollBack(connection, waits, e) && rejected
                     ? result(OnePhaseOutcome.ABORTED, branch.translateVoteFailure(e))
                     : recover(e);
         } catch (RuntimeException e) {
-            rollBack(connection, e);
+            rollBack(connection, waits, e);
             return e instanceof BranchRefusedException ? result(OnePhaseOutcome.ABORTED, e) : recover(e);
         }
     }
 
     /** Returns false if the session is gone, as after an error with which the server went down. */
-    private boolean rollBack(Connection connection, Exception failure) {
+    private boolean rollBack(Connection connection, VoteWaits waits, Exception failure) {
         try {
-            branch.rollBack(connection);
+            waits.run(() -> branch.rollBack(connection));
             return true;
         } catch (SQLException e) {
             failure.addSuppressed(e);

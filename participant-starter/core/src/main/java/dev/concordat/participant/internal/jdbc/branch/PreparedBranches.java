@@ -29,6 +29,7 @@ public final class PreparedBranches {
     private final JdbcFenceJournal journal;
     private final SlotAllocator slots;
     private final PrimaryTracker primaryTracker = new PrimaryTracker();
+    private final SessionWatch watch;
     private final ExpiringCache<TransactionId, BranchKey> writes =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final ExpiringCache<BranchKey, String> gidCache =
@@ -39,6 +40,7 @@ public final class PreparedBranches {
         this.owner = owner;
         this.journal = journal;
         this.slots = slots;
+        this.watch = new SessionWatch(store, primaryTracker);
     }
 
     public BranchStore store() {
@@ -59,6 +61,10 @@ public final class PreparedBranches {
 
     public PrimaryTracker primaryTracker() {
         return primaryTracker;
+    }
+
+    public SessionWatch watch() {
+        return watch;
     }
 
     void recordPreparedWrite(BranchKey key) {

@@ -174,11 +174,15 @@ final class BranchOpener {
     }
 
     /** Refuses a branch that phase two could not finish, because it would stay prepared regardless of the decision. */
-    private static Location.Found requireFound(BranchScope scope, Location location) {
+    private Location.Found requireFound(BranchScope scope, Location location) {
         if (location instanceof Location.Found found) {
             return found;
         }
-        String reason = ((Location.NotFound) location).reason();
+        Location.NotFound notFound = (Location.NotFound) location;
+        if (notFound.stale()) {
+            target.closer().discardOnClose();
+        }
+        String reason = notFound.reason();
         scope.branches().setRollbackOnly(AbortCode.VOTE_REFUSED, reason);
         throw Guards.refuse(scope.transaction(), reason);
     }

@@ -36,6 +36,14 @@ final class ConnectionCloser {
         restoreOnClose = true;
     }
 
+    /** Keeps a pool from lending the session again. */
+    void discardOnClose() {
+        if (returnsToPool.getAsBoolean()) {
+            guard.borrowed().discardOnClose();
+            restoreOnClose();
+        }
+    }
+
     /** Sets the check of whether closing the connection returns it to a pool. A shared connection must not be reset. */
     void setReturnsToPool(BooleanSupplier check) {
         returnsToPool = check;

@@ -37,6 +37,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     private final ConnectionTransaction transaction;
     private final StatementRouter router;
     private final StatementInterceptor interceptor;
+    private final LimitedBorrow limitedBorrow;
     private volatile Place reserved = Place.NONE;
     private Consumer<Map<String, String>> laterConnections = values -> {};
 
@@ -56,6 +57,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
                 (locks, setUp) -> FilterBypass.wrap(
                         replacements.get(locks, fetched -> setUp.applyTo(FilterBypass.wrap(fetched)))));
         UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target.closer()::expectRejection);
+        this.limitedBorrow = new LimitedBorrow(target);
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
@@ -85,6 +87,13 @@ public final class EnlistingConnection extends InterceptingConnection implements
         detector.markAllocatingIds();
     }
 
+    /** See {@link LimitedBorrow#lift}. */
+    public static void liftLimit(Connection connection) throws SQLException {
+        if (connection.isWrapperFor(EnlistingConnection.class)) {
+            connection.unwrap(EnlistingConnection.class).limitedBorrow.lift();
+        }
+    }
+
     /** Keeps the place until the local transaction ends. A held transaction that begins meanwhile has its own use of it. */
     void keepUntilTransactionEnds(Place place) {
         reserved = place;
@@ -95,6 +104,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         target.route().setPool(profiles, pool);
         target.closer().setReturnsToPool(returnsToPool);
         target.closer().onUse();
+        limitedBorrow.onBorrow();
     }
 
     /** Takes over the variables that earlier connections of the call have left, and leaves its own to {@code later}. */
@@ -138,6 +148,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
             try {
                 leaveVariables();
             } finally {
+                limitedBorrow.beforeClose();
                 transaction.close();
             }
         }

@@ -38,6 +38,7 @@ public final class HeldAdmission {
     private @Nullable Long drainStart;
     private boolean drainEnded;
     private volatile boolean used;
+    private volatile Supplier<Optional<String>> databaseProblem = Optional::empty;
 
     /** One use of a transaction's place. Closing it again has no effect. */
     public interface Place extends AutoCloseable {
@@ -52,6 +53,11 @@ public final class HeldAdmission {
         this.instance = instance;
         this.limits = limits;
         this.places = new HeldPlaces(limits);
+    }
+
+    /** Sets the source of a problem of the database, which explains a shortage better than the pool's size. It must not block. */
+    public void setDatabaseProblem(Supplier<Optional<String>> problem) {
+        databaseProblem = problem;
     }
 
     /**
@@ -129,7 +135,7 @@ public final class HeldAdmission {
                 requireRunning(request);
                 long left = request.decided.awaitNanos(Math.min(remaining, ShortageLog.NOTABLE_WAIT.toNanos()));
                 if (left <= 0) {
-                    shortages.warn(places, queue.size());
+                    shortages.warn(places, queue.size(), databaseProblem.get());
                 }
                 remaining = maxWait.toNanos() - (System.nanoTime() - start);
             }
@@ -153,7 +159,7 @@ public final class HeldAdmission {
 
     private BranchRefusedException queueFull(PlaceRequest request) {
         counters.recordRejected();
-        shortages.warn(places, queue.size());
+        shortages.warn(places, queue.size(), databaseProblem.get());
         return full(request.scope, queue.size() + " more are waiting");
     }
 
@@ -161,8 +167,13 @@ public final class HeldAdmission {
         return BranchRefusedException.overloaded(
                 scope.transaction(),
                 "this instance holds " + size() + " transactions open already, and " + detail
-                        + ". Retry later. To hold more, raise the connection pool size, and"
-                        + " concordat.participant.max-held if it is set",
+                        + ". "
+                        + databaseProblem
+                                .get()
+                                .map(problem -> "They cannot finish, because " + problem
+                                        + ". Retry later, and check the database")
+                                .orElse(
+                                        "Retry later. To hold more, raise the connection pool size, and concordat.participant.max-held if it is set"),
                 null);
     }
 

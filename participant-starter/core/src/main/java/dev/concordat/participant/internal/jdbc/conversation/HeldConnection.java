@@ -1,12 +1,18 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.branch.WatchedSession;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -27,6 +33,7 @@ final class HeldConnection {
     private final HeldSession session;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean rolledBack = new AtomicBoolean();
+    private volatile boolean lost;
 
     HeldConnection(BranchTransaction transaction, BorrowedConnection borrowed, HeldSession session) {
         this.transaction = transaction;
@@ -57,6 +64,7 @@ final class HeldConnection {
 
     void unlock() {
         lock.unlock();
+        discardIfLost();
     }
 
     /** Whether the current thread has exclusive use of the connection. */
@@ -73,15 +81,19 @@ final class HeldConnection {
         transaction.onEnd();
         boolean locked = false;
         try {
-            if (!lock.isHeldByCurrentThread() && lock.isLocked()) {
-                transaction.openBranch().conversation().cancel(connection);
-            }
-            locked = lock.tryLock(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            boolean running = !lock.isHeldByCurrentThread() && lock.isLocked();
+            // A cancellation that is still in flight could hit the next user of the session.
+            locked = (!running
+                            || tryBriefly(() ->
+                                    transaction.openBranch().conversation().cancel(connection)))
+                    && lock.tryLock(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (locked) {
-                transaction.openBranch().rollBack(connection);
+                try (NetworkTimeouts.Limit limit = NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT)) {
+                    transaction.openBranch().rollBack(connection);
+                }
                 release();
             } else {
-                abort();
+                tryBriefly(this::abort);
             }
         } catch (SQLException e) {
             LOG.debug(
@@ -100,8 +112,50 @@ final class HeldConnection {
         }
     }
 
+    /** Runs an action that reaches the server without a network timeout, and returns whether it has succeeded in time. */
+    private boolean tryBriefly(Sql.Action action) throws InterruptedException {
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            action.run();
+            return true;
+        });
+        DaemonThreads.start("concordat-cancel", task);
+        try {
+            return task.get(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("Could not interrupt the statement of a held transaction, branch={}", transaction.key(), e);
+            return false;
+        }
+    }
+
+    /** Gives up the connection without contacting its server, which is gone. A thread that still uses it discards it afterwards. */
+    void abandon() {
+        if (!rolledBack.getAndSet(true)) {
+            lost = true;
+            WatchedSession.closeSocket(transaction.driver());
+            DaemonThreads.start("concordat-disconnect", () -> {
+                transaction.onEnd();
+                discardIfLost();
+            });
+        }
+    }
+
+    private void discardIfLost() {
+        if (lost && !lock.isHeldByCurrentThread() && lock.tryLock()) {
+            try {
+                abort();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
     /** Returns the connection to its pool as it was borrowed, or aborts it if it has session state that cannot be undone. */
     void release() {
+        borrowed.restoreOnClose(NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT));
+        close();
+    }
+
+    private void close() {
         try {
             borrowed.close();
         } catch (SQLException e) {
@@ -116,7 +170,7 @@ final class HeldConnection {
     /** Aborts the connection, which rolls back the transaction unless it was prepared. */
     private void abort() {
         borrowed.discardOnClose();
-        release();
+        close();
     }
 
     void execute(String sql) throws SQLException {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -41,7 +42,9 @@ final class HeldSession {
                 : new HeldSession(
                         first.session(),
                         profile.withoutIsolation(),
-                        first.borrowed().getTransactionIsolation(),
+                        // The caller holds a lock that all work in the database needs.
+                        NetworkTimeouts.briefly(
+                                first.borrowed().connection(), first.borrowed()::getTransactionIsolation),
                         ordinal);
     }
 

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.branch.SessionWatch;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
@@ -344,9 +345,18 @@ final class HeldTransaction {
         end(new HeldState.Deadlocked(cycle));
     }
 
+    /** Like {@link #abort(String)}, because its server is gone. It does not block. */
+    void abandon() {
+        end(new HeldState.Aborted(SessionWatch.REPLACED), heldConnection::abandon);
+    }
+
     private void end(HeldState.Ended end) {
+        end(end, heldConnection::rollBack);
+    }
+
+    private void end(HeldState.Ended end, Runnable releaseConnection) {
         if (conversationLock.end(end)) {
-            heldConnection.rollBack();
+            releaseConnection.run();
             manager.onEnd(this, null, callbacks.keys(), end);
         }
     }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
@@ -291,12 +292,19 @@ public final class HeldTransactions implements AutoCloseable {
         places.put(held, place);
         changeBranches(scope.transaction(), branches -> branches.add(held));
         held.setTimer(scheduler.schedule(
-                () -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
+                () -> startRollback(() -> held.abort("it timed out")),
+                scope.timeLeft().toMillis(),
+                TimeUnit.MILLISECONDS));
         held.transaction().openBranch().setVictimHandler(cycle -> {
             DeadlockVictims.mark(scope, cycle);
-            scheduler.execute(() -> held.abortAsVictim(cycle));
+            startRollback(() -> held.abortAsVictim(cycle));
         });
         return held;
+    }
+
+    /** Each rollback has its own thread, because at a lost host it takes seconds. */
+    private static void startRollback(Runnable rollback) {
+        DaemonThreads.start("concordat-rollback", rollback);
     }
 
     private HeldTransaction newHeld(
@@ -391,6 +399,11 @@ public final class HeldTransactions implements AutoCloseable {
                 .filter(held ->
                         held.key().branch().value().startsWith(key.branch().value() + "."))
                 .forEach(held -> held.abort(ABORTED));
+    }
+
+    /** Frees the places and connections of the transactions whose server this primary has replaced. */
+    public void abandonLostTo(DatabaseIdentity primary) {
+        all().stream().filter(held -> held.transaction().isLostTo(primary)).forEach(HeldTransaction::abandon);
     }
 
     /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.support.LogRate;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
@@ -44,7 +45,10 @@ final class HeldVoter {
         }
         heldConnection.lock();
         try {
-            variables.beforeVote();
+            try (NetworkTimeouts.Limit limit =
+                    NetworkTimeouts.lower(heldConnection.connection(), NetworkTimeouts.SHORT)) {
+                variables.beforeVote();
+            }
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft.get());
             if (result.vote() == Vote.PREPARED && transaction.driver().state() == DriverView.State.IDLE) {
                 heldConnection.borrowed().markIdle();

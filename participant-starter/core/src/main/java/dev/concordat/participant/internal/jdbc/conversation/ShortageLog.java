@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +18,17 @@ final class ShortageLog {
 
     private final WarnOnce rate = new WarnOnce(Duration.ofSeconds(30));
 
-    void warn(HeldPlaces places, int waiting) {
-        if (rate.tryAcquire()) {
+    void warn(HeldPlaces places, int waiting, Optional<String> databaseProblem) {
+        if (!rate.tryAcquire()) {
+            return;
+        }
+        if (databaseProblem.isPresent()) {
+            LOG.warn(
+                    "Transactions wait for a connection, because others wait for the database, open={}, waiting={}, problem={}",
+                    places.size(),
+                    waiting,
+                    databaseProblem.get());
+        } else {
             LOG.warn(
                     "Transactions wait for a connection, because others hold all places. Find out what the oldest are waiting"
                             + " for, or raise the pool size, open={}, waiting={}, oldest={}",

@@ -61,8 +61,12 @@ public final class Databases {
             }
         }
 
-        /** Phase two of this service cannot finish the transaction. */
-        record NotFound(String reason) implements Location {}
+        /**
+         * Phase two of this service cannot finish the transaction.
+         *
+         * @param stale whether the session is left over from before a failover, so that a new one may reach the primary
+         */
+        record NotFound(String reason, boolean stale) implements Location {}
     }
 
     /** Returns the dialects whose caches identify a connection's database and role. */
@@ -165,7 +169,7 @@ public final class Databases {
             database = findPhaseTwoDatabase(metadata);
         }
         if (database == null) {
-            return new Location.NotFound(explainNotFound(metadata));
+            return new Location.NotFound(explainNotFound(metadata), isStale(metadata));
         }
         return new Location.Found(
                 database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata, false);
@@ -207,6 +211,11 @@ public final class Databases {
             }
         }
         return findPhaseTwoDatabase(metadata);
+    }
+
+    private boolean isStale(ConnectionMetadata session) {
+        return all.stream().anyMatch(database -> database.sharesOriginWith(session.database()))
+                && all.stream().noneMatch(database -> database.connectsTo(session.database()) && !database.isStandby());
     }
 
     private boolean hasMultipleDatabases() {

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.database;
 
+import dev.concordat.participant.internal.jdbc.branch.SessionWatch;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
@@ -38,6 +39,10 @@ public final class ParticipatingDatabase {
     private final AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
     private final Runnable reconnect;
     private final AtomicBoolean unreachable = new AtomicBoolean();
+
+    /** When the oldest scan began that no later success has followed. */
+    private final AtomicReference<@Nullable Long> unansweredSince = new AtomicReference<>();
+
     private volatile boolean severalPools;
     private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime(), false);
     private volatile boolean wasPrimary;
@@ -78,12 +83,18 @@ public final class ParticipatingDatabase {
             }
         };
         this.resource = factory.apply(phaseTwo);
+        resource.held().admission().setDatabaseProblem(this::problem);
     }
 
     private void onConnection(ConnectionMetadata current) {
+        ConnectionMetadata previous = metadata.get();
         if (!current.standby()) {
             wasPrimary = true;
-        } else if (isPrimary(metadata.get())) {
+        }
+        if (previous != null
+                && !previous.standby()
+                && (current.standby() || previous.database().isReplacedBy(current.database()))) {
+            // The other pooled connections still lead to the former primary.
             reconnect.run();
         }
         boolean identityChanged = updateMetadata(current);
@@ -94,10 +105,6 @@ public final class ParticipatingDatabase {
         if (identityChanged) {
             resource.branches().clearDialectCaches();
         }
-    }
-
-    private static boolean isPrimary(@Nullable ConnectionMetadata cached) {
-        return cached != null && !cached.standby();
     }
 
     /**
@@ -230,8 +237,38 @@ public final class ParticipatingDatabase {
                 .isPresent();
     }
 
+    /** Records that a scan begins. */
+    public void beforeScan() {
+        unansweredSince.compareAndSet(null, System.nanoTime());
+    }
+
+    /** Describes why this instance cannot vote or finish branches here; empty if no such problem is known. Sends nothing. */
+    public Optional<String> problem() {
+        Long since = unansweredSince.get();
+        if (hasFailedScan() || (since != null && System.nanoTime() - since > SessionWatch.NOTABLE_WAIT.toNanos())) {
+            return Optional.of("the database is unreachable or does not respond");
+        }
+        return isStandby()
+                ? Optional.of("the database is a standby")
+                : resource.branches().watch().problem();
+    }
+
+    /** Ends the waits for sessions that are lost, and frees their places. Call it after a scan has succeeded. */
+    public void releaseLostSessions() {
+        metadata()
+                .filter(current -> !current.standby())
+                .map(ConnectionMetadata::database)
+                .ifPresent(primary -> {
+                    resource.held().abandonLostTo(primary);
+                    resource.branches().watch().check(primary);
+                });
+    }
+
     /** Records the gids that a scan has just found on the server; null if the scan failed. */
     public void recordScan(@Nullable Collection<String> gids) {
+        if (gids != null) {
+            unansweredSince.set(null);
+        }
         lastScan = new ScanResult(
                 gids == null || resource.ownsAny(gids),
                 gids == null ? Set.of() : Set.copyOf(gids),
@@ -261,6 +298,7 @@ public final class ParticipatingDatabase {
         ConnectionMetadata cached = metadata.get();
         return cached == null
                 || mayHavePreparedBranches()
+                || resource.branches().watch().needsCheck()
                 || !resource.slots().isIdle(cached.database())
                 || System.nanoTime() - lastScan.nanos() >= IDLE_SCAN_INTERVAL.toNanos();
     }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * Executes orders for the prepared branches of one database, by following the steps of a {@link PhaseTwoPlan}.
@@ -54,6 +55,11 @@ final class PhaseTwoExecutor {
         try {
             return runPlan(key, plan, epoch);
         } catch (DataAccessException e) {
+            if (SqlStates.hasLostConnection(e)) {
+                branches.watch().onOrderTimeout();
+                throw new DataAccessResourceFailureException(
+                        "The database did not respond, or closed the connection", e.getCause());
+            }
             if (SqlStates.READ_ONLY_TRANSACTION.equals(SqlStates.of(e)) && !primaryTracker.isSamePrimarySince(epoch)) {
                 return retryLater(plan.type(), PrimaryTracker.PRIMARY_CHANGED);
             }
@@ -74,6 +80,10 @@ final class PhaseTwoExecutor {
             } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
                 step = readFence(key, plan);
             } else if (step instanceof PhaseTwoPlan.Step.Perform<R> perform) {
+                Optional<String> refusal = branches.watch().orderRefusal();
+                if (refusal.isPresent()) {
+                    return retryLater(plan.type(), refusal.get());
+                }
                 WriteResult writeResult =
                         perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
                 replicated = writeResult.replicated();

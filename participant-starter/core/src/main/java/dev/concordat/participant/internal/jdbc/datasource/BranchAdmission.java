@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ public final class BranchAdmission {
     public boolean admits(DatabaseEntry entry) {
         return contact.isOpen()
                 && !entry.database().isStandby()
+                && entry.database().resource().branches().watch().voteRefusal().isEmpty()
                 && entry.database()
                         .metadata()
                         .map(metadata -> slots.hasFreeSlot(metadata.database()))
@@ -75,10 +77,17 @@ public final class BranchAdmission {
 
     private static DatabaseStatus scan(DatabaseEntry entry) {
         List<String> prepared = null;
+        entry.database().beforeScan();
         try {
             DatabaseStatus databaseStatus = entry.checker().check();
             prepared = databaseStatus.prepared();
             return databaseStatus;
+        } catch (DataAccessException e) {
+            if (SqlStates.hasLostConnection(e)) {
+                // Otherwise each idle connection to a lost host would first have to fail its validation.
+                entry.database().reconnect();
+            }
+            throw e;
         } finally {
             entry.database().recordScan(prepared);
         }

@@ -50,6 +50,7 @@ final class DatabaseMonitor {
     private void check(DatabaseEntry entry) {
         if (entry.database().isScanDue()) {
             admission.check(entry);
+            entry.database().releaseLostSessions();
             if (databases.hasClone(entry.database())) {
                 entry.database().refresh();
             }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
@@ -163,7 +164,7 @@ public final class PhaseTwoPool implements AutoCloseable {
         }
     }
 
-    /** The application's DataSource, which commits automatically and fails as a {@link DedicatedPool} does. */
+    /** The application's DataSource, which commits automatically, times out and fails as a {@link DedicatedPool} does. */
     private static final class Shared extends DelegatingDataSource {
 
         Shared(DataSource target) {
@@ -173,7 +174,9 @@ public final class PhaseTwoPool implements AutoCloseable {
         @Override
         public Connection getConnection() throws SQLException {
             try {
-                return FilterBypass.wrap(BorrowedConnection.autoCommitting(obtainTargetDataSource()));
+                Connection connection = super.getConnection();
+                return FilterBypass.wrap(BorrowedConnection.restoring(
+                        connection, NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT)));
             } catch (SQLException e) {
                 throw new NoConnectionException(e);
             }

@@ -37,6 +37,7 @@ public final class BorrowedConnection implements AutoCloseable {
     private final Deque<Sql.Action> resets = new ArrayDeque<>(0);
 
     private final Map<String, String> originals = new ConcurrentHashMap<>();
+    private NetworkTimeouts.Limit limit = NetworkTimeouts.Limit.NONE;
     private boolean restoresSchema;
     private volatile boolean unrestorable;
     private volatile @Nullable LockingSession locking;
@@ -79,7 +80,13 @@ public final class BorrowedConnection implements AutoCloseable {
 
     /** Returns a view in auto-commit mode whose {@code close()} undoes this and all changes made through the view. */
     public static Connection restoring(Connection connection) throws SQLException {
+        return restoring(connection, NetworkTimeouts.Limit.NONE);
+    }
+
+    /** Like {@link #restoring(Connection)}; {@code close()} also ends the limit. */
+    public static Connection restoring(Connection connection, NetworkTimeouts.Limit limit) throws SQLException {
         BorrowedConnection borrowed = new BorrowedConnection(connection);
+        borrowed.restoreOnClose(limit);
         try {
             borrowed.setAutoCommit(true);
         } catch (SQLException | RuntimeException e) {
@@ -209,6 +216,11 @@ public final class BorrowedConnection implements AutoCloseable {
         networkTimeout.set(millis);
     }
 
+    /** Makes {@link #close} end this limit, after the statements that restore the connection. Call it at most once. */
+    public void restoreOnClose(NetworkTimeouts.Limit own) {
+        limit = own;
+    }
+
     /** Forwards the application's call, which names its own executor. */
     public void setNetworkTimeout(Executor executor, int millis) throws SQLException {
         networkTimeout.set(millis, value -> connection.setNetworkTimeout(executor, value));
@@ -331,10 +343,11 @@ public final class BorrowedConnection implements AutoCloseable {
             autoCommit.restore();
             readOnly.restore();
             isolation.restore();
-            networkTimeout.restore();
             for (Sql.Action reset : resets) {
                 reset.run();
             }
+            limit.close();
+            networkTimeout.restore();
         });
     }
 
@@ -389,7 +402,7 @@ public final class BorrowedConnection implements AutoCloseable {
         }
     }
 
-    private static void cleanUpQuietly(Connection connection, Sql.Action cleanup) {
+    static void cleanUpQuietly(Connection connection, Sql.Action cleanup) {
         try {
             cleanUp(connection, cleanup);
         } catch (SQLException | RuntimeException e) {

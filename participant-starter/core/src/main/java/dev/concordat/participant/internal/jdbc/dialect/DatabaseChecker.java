@@ -3,11 +3,11 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.protocol.internal.ReplicationRisk;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,19 +64,25 @@ public final class DatabaseChecker {
             if (!findings.isEmpty()) {
                 throw new UnfitDatabaseException(findings);
             }
+            warnOfReplication(source);
             checks.get().checkOnce(source);
         } catch (DataAccessException e) {
             LOG.warn("Could not check the database at startup. Branches will fail until it is reachable", e);
         }
     }
 
+    /** Queries the replication settings with which a failover could lose a prepared or committed branch. */
+    public List<ReplicationRisk> replicationRisks() {
+        return checks.get().replicationRisks();
+    }
+
     /**
      * Logs the replication settings with which a failover could lose a prepared or committed branch. They do not fail the
      * start, because a standby may be one that is never promoted.
      */
-    public static void warnOfReplication(String source, Supplier<List<Diagnosis>> risks) {
+    private void warnOfReplication(String source) {
         try {
-            for (Diagnosis risk : risks.get()) {
+            for (ReplicationRisk risk : replicationRisks()) {
                 LOG.warn(
                         "A failover of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
                         source,

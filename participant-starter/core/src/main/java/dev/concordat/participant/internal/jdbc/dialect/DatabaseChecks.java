@@ -2,8 +2,10 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.protocol.internal.ReplicationRisk;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.List;
 
 /** Checks whether one database can participate. A finding that prevents it is an {@link UnfitDatabaseException}. */
 public interface DatabaseChecks {
@@ -26,6 +28,9 @@ public interface DatabaseChecks {
         return status;
     }
 
+    /** Queries the replication settings with which a failover could lose a prepared or committed branch. */
+    List<ReplicationRisk> replicationRisks();
+
     /** Runs the checks that are made once, after the migrations, and logs what is risky but allowed. */
-    void checkOnce(String source);
+    default void checkOnce(String source) {}
 }

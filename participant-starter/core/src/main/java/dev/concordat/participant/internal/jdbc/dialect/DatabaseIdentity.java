@@ -31,6 +31,11 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
         return oid == other.oid && server.equals(other.server);
     }
 
+    /** Whether {@code primary} is this database after a restart or a failover. No session of this one can commit a branch then. */
+    public boolean isReplacedBy(DatabaseIdentity primary) {
+        return started != primary.started && (sharesOriginWith(primary) || (!hasStableTag() && oid == primary.oid));
+    }
+
     /** Whether the tag survives a restart; it does not where the role may not read the system identifier. */
     public boolean hasStableTag() {
         return !server.startsWith("started ");

@@ -37,6 +37,11 @@ public interface DriverView {
     /** Rolls back this session directly, whichever session its wrapper uses now. */
     void rollBack() throws SQLException;
 
+    /** Returns what closes this session's socket while another thread waits for a response; empty if the driver cannot. */
+    default Optional<Sql.Action> socketCloser() {
+        return Optional.empty();
+    }
+
     /** Whether the application has declared the connection read-only. Sends nothing. */
     boolean isReadOnly(Connection connection) throws SQLException;
 

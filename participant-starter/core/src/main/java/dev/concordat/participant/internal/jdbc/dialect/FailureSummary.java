@@ -43,6 +43,9 @@ public final class FailureSummary {
     }
 
     private static String meaning(SQLException failure, String state) {
+        if (failure instanceof NoResponseException) {
+            return NoResponseException.SUMMARY;
+        }
         if (state.equals("55P03") || failure.getErrorCode() == MYSQL_LOCK_TIMEOUT) {
             return "a lock timeout";
         }

@@ -142,7 +142,10 @@ public final class LockingSession {
                 BorrowedConnection.cleanUp(
                         connection,
                         () -> BorrowedConnection.inAutoCommit(connection, () -> {
-                            Sql.execute(connection, releaseSql);
+                            try (NetworkTimeouts.Limit limit =
+                                    NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT)) {
+                                Sql.execute(connection, releaseSql);
+                            }
                             return true;
                         }));
             }

@@ -59,6 +59,13 @@ public final class SqlStates {
                 || e.getErrorCode() == CONNECTION_KILLED;
     }
 
+    /** Whether a connection of phase two broke or timed out while it was in use. */
+    public static boolean hasLostConnection(RuntimeException e) {
+        return e.getCause() instanceof SQLException sql
+                && !(sql instanceof NoConnectionException)
+                && isConnectionFailure(sql);
+    }
+
     /**
      * MariaDB's driver uses the type of a transient connection failure for every SQLSTATE class that it does not know, such as that
      * of {@code SIGNAL}. A pool's timeout has an error code only together with its cause.

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -8,12 +7,17 @@ import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.protocol.internal.MySqlReplication;
+import dev.concordat.protocol.internal.ReplicationRisk;
 import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaNames;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -80,6 +84,7 @@ final class MySqlChecks implements DatabaseChecks {
 
     @Override
     public DatabaseStatus check(Gid.Owner owner, boolean paddedXaNames) {
+        var unused = database.jdbc().execute(database::leaveIfReplica);
         if (!hasFence()) {
             return new DatabaseStatus(DatabaseStatus.UNLIMITED, List.of(), List.of(missingFence()), 0);
         }
@@ -133,6 +138,18 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
+    public List<ReplicationRisk> replicationRisks() {
+        Map<String, String> values = new HashMap<>();
+        for (String query : MySqlReplication.QUERIES) {
+            database.jdbc().query(query, row -> {
+                values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
+            });
+        }
+        List<String> commands = database.jdbc().query("show processlist", (row, number) -> row.getString("Command"));
+        return new MySqlReplication(values, commands.stream().anyMatch(MySqlReplication::isReplicaSession)).risks();
+    }
+
+    @Override
     public void checkOnce(String source) {
         ServerVariables.read(database.jdbc())
                 .risks()
@@ -141,8 +158,7 @@ final class MySqlChecks implements DatabaseChecks {
                         source,
                         risk.problem(),
                         risk.remedy()));
-        DatabaseChecker.warnOfReplication(
-                source, () -> ReplicationSettings.read(database).risks());
+
         List<String> tables = new TableEngines(database).nonTransactional();
         if (!tables.isEmpty()) {
             LOG.warn(

@@ -28,13 +28,15 @@ final class MySqlConversation implements ConversationSql {
     private final MySqlDatabase database;
     private final Gid.Owner owner;
     private final BranchKey key;
+    private final long server;
     private final long session;
     private @Nullable String markerBranch;
 
-    MySqlConversation(MySqlDatabase database, Gid.Owner owner, BranchKey key, long session) {
+    MySqlConversation(MySqlDatabase database, Gid.Owner owner, BranchKey key, long server, long session) {
         this.database = database;
         this.owner = owner;
         this.key = key;
+        this.server = server;
         this.session = session;
     }
 
@@ -88,6 +90,10 @@ final class MySqlConversation implements ConversationSql {
     @Override
     public void cancel(Connection connection) throws SQLException {
         try (Connection other = database.dataSource().getConnection()) {
+            if (MySqlMetadata.serverOf(other) != server) {
+                throw new SQLException(
+                        "Phase two reaches another server, where the session's id means another session");
+            }
             MySqlDatabase.execute(other, "kill query " + session);
         }
     }

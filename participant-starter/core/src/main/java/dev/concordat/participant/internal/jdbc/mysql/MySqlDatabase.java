@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -115,22 +116,36 @@ final class MySqlDatabase {
     }
 
     /**
-     * Executes a write unless the connection leads to a replica, which is checked once per session. A replica lists its
-     * primary's prepared branches and lets a privileged user finish them, after which the two servers would differ.
+     * Executes a write unless the connection leads to a replica. A replica lists its primary's prepared branches and lets
+     * any user finish them, after which the two servers would differ. A switchover can demote a server at any time, so
+     * the role is checked before each write.
      */
     void writeOnPrimary(Write write) {
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+            if (leaveIfReplica(connection)) {
+                throw new SQLException("The database is a read-only replica", SqlStates.READ_ONLY_TRANSACTION);
+            }
             Sessions.Session session = sessions.of(PhysicalConnection.find(connection));
             if (!session.onPrimary) {
-                if (isReplica(connection)) {
-                    throw new SQLException("The database is a read-only replica", SqlStates.READ_ONLY_TRANSACTION);
-                }
                 epoch.incrementAndGet();
                 session.onPrimary = true;
             }
             write.execute(connection);
             return true;
         });
+    }
+
+    /** Returns whether the server is a replica. If so, closes the sessions to it, because the URL may lead to the primary by now. */
+    boolean leaveIfReplica(Connection connection) throws SQLException {
+        if (!isReplica(connection)) {
+            return false;
+        }
+        if (dataSource.isWrapperFor(DedicatedPool.class)) {
+            dataSource.unwrap(DedicatedPool.class).reconnect();
+        } else {
+            BorrowedConnection.discard(connection);
+        }
+        return true;
     }
 
     static boolean isReplica(Connection connection) throws SQLException {

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A session of MySQL or MariaDB. With an unknown driver the state is unknown, and branches are refused. */
@@ -114,6 +115,11 @@ final class MySqlDriverView implements DriverView {
         } else if (connection != null && !connection.getAutoCommit()) {
             BorrowedConnection.cleanUp(connection, connection::rollback);
         }
+    }
+
+    @Override
+    public Optional<Sql.Action> socketCloser() {
+        return physical == null ? Optional.empty() : physical.socketCloser();
     }
 
     /** Connector/J would query the server for {@link Connection#isReadOnly}. */

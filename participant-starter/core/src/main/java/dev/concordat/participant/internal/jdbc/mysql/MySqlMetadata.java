@@ -88,6 +88,11 @@ final class MySqlMetadata {
                 .min(Comparator.comparing(CachedDatabase::schema));
     }
 
+    /** Queries the number that distinguishes the connection's server from its copies. */
+    static long serverOf(Connection connection) throws SQLException {
+        return login(connection).server();
+    }
+
     private static Login login(Connection connection) throws SQLException {
         return Sql.query(connection, LOGIN, row -> {
             row.next();

@@ -1,8 +1,11 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import com.mysql.cj.jdbc.JdbcConnection;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
@@ -38,6 +41,11 @@ interface PhysicalConnection {
     /** Whether the driver repeats an open transaction in a new session after it has lost the old one. */
     default boolean replaysTransactions() {
         return false;
+    }
+
+    /** See {@link DriverView#socketCloser}. The {@code abort} of MariaDB's driver itself waits for the response. */
+    default Optional<Sql.Action> socketCloser() {
+        return Optional.empty();
     }
 
     /** Which drivers are on the class path. The classes below are loaded only for those. */
@@ -127,6 +135,12 @@ interface PhysicalConnection {
         @Override
         public boolean isReadOnly() throws SQLException {
             return driver.isReadOnly(false);
+        }
+
+        /** With several hosts in the URL, {@code abort} would wait for the running statement. */
+        @Override
+        public Optional<Sql.Action> socketCloser() {
+            return Optional.of(session::forceClose);
         }
     }
 }

@@ -147,9 +147,12 @@ final class XaBranch implements OpenBranch {
         if (MySqlErrors.of(e) == MySqlErrors.LOCK_TIMEOUT) {
             return MySqlRefusals.lockTimeout(key, schema.xaRecover().sibling(start.owner(), key), e);
         }
-        if (start.session().standby()
-                && (driver.isReadOnlyViolation(e) || MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY)) {
-            return Refusals.onReplica(key);
+        boolean standby = start.session().standby();
+        if (MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY || (standby && driver.isReadOnlyViolation(e))) {
+            transaction.discardAfterRollback();
+            if (standby) {
+                return Refusals.onReplica(key);
+            }
         }
         if (MySqlErrors.rejectsTemporaryTable(e)) {
             schema.warnings().onTemporaryTable(key);
@@ -269,6 +272,11 @@ final class XaBranch implements OpenBranch {
     @Override
     public boolean isOutcomeUnknown(SQLException e) {
         return transaction.isInDoubt();
+    }
+
+    @Override
+    public long sessionId() {
+        return statementWait.backend();
     }
 
     @Override

@@ -35,6 +35,7 @@ final class XaTransaction {
     private final long lockTimeoutSeconds;
     private final boolean resetsLockTimeout;
     private volatile Phase phase = Phase.NONE;
+    private volatile boolean discardAfterRollback;
 
     /** What the session has. */
     private enum Phase {
@@ -53,7 +54,8 @@ final class XaTransaction {
         this.temporaryTables = temporaryTables;
         this.epoch = database.epoch();
         this.mariaDb = database.isMariaDb();
-        this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
+        this.conversation = new MySqlConversation(
+                database, start.owner(), key, start.session().database().started(), driver.id());
         this.lockTimeoutSeconds = LockTimeouts.seconds(start.lockTimeout());
         this.resetsLockTimeout = mariaDb && lockTimeoutSeconds > 0;
         this.xa = new XaStatements(
@@ -184,6 +186,11 @@ final class XaTransaction {
         }
     }
 
+    /** Records that the server is read-only. After a switchover, only a new session reaches the primary. */
+    void discardAfterRollback() {
+        discardAfterRollback = true;
+    }
+
     /** Rolls back unless the transaction may be prepared, and discards a connection that would be unusable. */
     void rollBack(Connection connection) throws SQLException {
         if (!driver.isSessionOf(connection)) {
@@ -192,7 +199,7 @@ final class XaTransaction {
             driver.rollBack();
         } else if (phase == Phase.NONE) {
             BorrowedConnection.cleanUp(connection, connection::rollback);
-        } else if (phase == Phase.IN_DOUBT) {
+        } else if (phase == Phase.IN_DOUBT || discardAfterRollback) {
             BorrowedConnection.discard(connection);
         } else {
             try {

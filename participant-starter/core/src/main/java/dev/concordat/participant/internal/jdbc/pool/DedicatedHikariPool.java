@@ -13,6 +13,9 @@ final class DedicatedHikariPool extends HikariDataSource implements DedicatedPoo
 
     private static final long MIN_TIMEOUT_MILLIS = 250;
 
+    /** After the loss of a host, each idle connection takes this long to fail. */
+    private static final long VALIDATION_MILLIS = 2_000;
+
     private DedicatedHikariPool() {}
 
     static DedicatedPool create(Settings settings, ApplicationPool application, DataSource connections) {
@@ -33,6 +36,7 @@ final class DedicatedHikariPool extends HikariDataSource implements DedicatedPoo
         pool.setConnectionTimeout(Math.min(
                 application.connectionTimeout().toMillis(),
                 Math.max(MIN_TIMEOUT_MILLIS, settings.timeout().toMillis())));
+        pool.setValidationTimeout(VALIDATION_MILLIS);
         // The application's own pool reports a database that is unreachable at startup.
         pool.setInitializationFailTimeout(-1);
         return pool;

@@ -10,14 +10,17 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * A pool of the starter's own, whose connections are in auto-commit mode. It throws a {@link
+ * A pool of the starter's own, whose connections are in auto-commit mode and have a network timeout. It throws a {@link
  * NoConnectionException} if it cannot provide one. Thread-safe.
  */
 public interface DedicatedPool extends DataSource, AutoCloseable {
@@ -50,7 +53,11 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
     /** Opens connections with a time limit, which drivers lack by default once the server has accepted the socket. */
     final class Unpooled extends AbstractDataSource {
 
+        private static final Logger LOG = LoggerFactory.getLogger(DedicatedPool.class);
         private static final int LOGIN_TIMEOUT_SECONDS = 30;
+
+        /** A pool opens one connection at a time, so a login at a lost host would delay those at its successor. */
+        private static final int NEXT_ATTEMPT_SECONDS = 3;
 
         private final Supplier<Login> login;
 
@@ -62,9 +69,8 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
         public Connection getConnection() throws SQLException {
             CompletableFuture<Connection> result =
                     new CompletableFuture<Connection>().orTimeout(LOGIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            DaemonThreads.start("concordat-connect", () -> connect(result));
             try {
-                return FilterBypass.wrap(result.get());
+                return FilterBypass.wrap(awaitFirst(result));
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof SQLException sql
                         ? sql
@@ -76,6 +82,20 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
                 }
                 throw new SQLException("Interrupted while connecting", "08001", e);
             }
+        }
+
+        /** Starts further attempts while the earlier ones continue, because those may only be slow. */
+        private Connection awaitFirst(CompletableFuture<Connection> result)
+                throws ExecutionException, InterruptedException {
+            while (!result.isDone()) {
+                DaemonThreads.start("concordat-connect", () -> connect(result));
+                try {
+                    return result.get(NEXT_ATTEMPT_SECONDS, TimeUnit.SECONDS);
+                } catch (TimeoutException e) {
+                    LOG.debug("A login at the database is slow, so another one is started");
+                }
+            }
+            return result.get();
         }
 
         private void connect(CompletableFuture<Connection> result) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.pool;
 
 import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -94,9 +95,10 @@ public record Login(@Nullable String user, ConnectionSupplier connector) {
         });
     }
 
-    /** Opens a connection in auto-commit mode that may write, whatever the pool's defaults are. */
+    /** Opens a connection in auto-commit mode that may write and has a network timeout, whatever the pool's defaults are. */
     public Connection open() throws SQLException {
         return then(connection -> {
+                    var unused = NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT);
                     // This commits the initialization SQL.
                     connection.setAutoCommit(true);
                     if (connection.isReadOnly()) {

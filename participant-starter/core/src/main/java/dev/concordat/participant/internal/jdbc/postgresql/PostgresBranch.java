@@ -286,6 +286,11 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
+    public long sessionId() {
+        return statementWait.backend();
+    }
+
+    @Override
     public ConversationSql conversation() {
         return CONVERSATION;
     }

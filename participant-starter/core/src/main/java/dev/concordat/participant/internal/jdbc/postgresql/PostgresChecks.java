@@ -1,16 +1,18 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.protocol.internal.PostgresReplication;
+import dev.concordat.protocol.internal.ReplicationRisk;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,8 +106,15 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public void checkOnce(String source) {
-        DatabaseChecker.warnOfReplication(source, () -> ReplicationCheck.risks(dataSource));
+    public List<ReplicationRisk> replicationRisks() {
+        return IndependentJdbc.of(dataSource)
+                .query(
+                        PostgresReplication.SETTINGS,
+                        (row, number) -> PostgresReplication.diagnose(
+                                row.getString("names"), row.getString("level"), row.getBoolean("standbys")))
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns the problems that the check has found, if any. */

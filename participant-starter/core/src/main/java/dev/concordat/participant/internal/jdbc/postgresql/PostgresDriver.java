@@ -58,6 +58,11 @@ final class PostgresDriver implements DriverView {
     }
 
     @Override
+    public Optional<Sql.Action> socketCloser() {
+        return Optional.ofNullable(physical).map(session -> () -> session.abort(Runnable::run));
+    }
+
+    @Override
     public boolean isReadOnly(Connection connection) throws SQLException {
         return connection.isReadOnly();
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
 
 /**
  * Reports the health of the participating databases and of order delivery. The status is down if a database cannot
@@ -98,6 +99,7 @@ public final class ParticipantHealth {
             if (!unfinishable.isEmpty()) {
                 details.put("unfinishable", unfinishable);
             }
+            describeReplication(entry, details);
         } catch (RuntimeException e) {
             findings.add("the database of '" + entry.source() + "' could not be checked: " + e);
         }
@@ -105,7 +107,22 @@ public final class ParticipantHealth {
             findings.add(
                     "the database of '" + entry.source() + "' is a standby: branches are refused until it is promoted");
         }
+        entry.database().problem().ifPresent(problem -> details.put("databaseProblem", problem));
         details.put("admitsBranches", dataSources.admission().admits(entry));
         return details;
+    }
+
+    /** Adds no finding, because the instance works until a failover. */
+    private static void describeReplication(DatabaseEntry entry, Map<String, Object> details) {
+        try {
+            List<String> warnings = entry.checker().replicationRisks().stream()
+                    .map(risk -> risk.describe() + " " + risk.remedy())
+                    .toList();
+            if (!warnings.isEmpty()) {
+                details.put("replicationWarnings", warnings);
+            }
+        } catch (DataAccessException e) {
+            details.put("replicationWarnings", List.of("Could not check the replication settings: " + e));
+        }
     }
 }

@@ -1,11 +1,8 @@
-package dev.concordat.participant.internal.jdbc.mysql;
+package dev.concordat.protocol.internal;
 
-import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -14,28 +11,23 @@ import java.util.Map;
  * @param values system and status variables, by their names in lower case
  * @param listsReplicas whether the server shows this user a connected replica
  */
-record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
+public record MySqlReplication(Map<String, String> values, boolean listsReplicas) {
 
     private static final String NAMES =
             " where variable_name like 'rpl_semi_sync%' or variable_name in ('binlog_format', 'slaves_connected')";
 
+    /** The queries whose rows are the names and values. */
+    public static final List<String> QUERIES = List.of("show variables" + NAMES, "show global status" + NAMES);
+
     /** Long enough for an operator to react before the primary continues without its replica. */
     private static final Duration MIN_TIMEOUT = Duration.ofHours(1);
 
-    static ReplicationSettings read(MySqlDatabase database) {
-        Map<String, String> values = new HashMap<>();
-        for (String show : List.of("show variables", "show global status")) {
-            database.jdbc().query(show + NAMES, row -> {
-                values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
-            });
-        }
-        // Shows other users' sessions only with the PROCESS privilege.
-        boolean listed = database.jdbc().query("show processlist", (row, number) -> row.getString("Command")).stream()
-                .anyMatch(command -> command.startsWith("Binlog Dump"));
-        return new ReplicationSettings(values, listed);
+    /** Whether a value in the column {@code Command} of {@code SHOW PROCESSLIST} means a replica. Needs the PROCESS privilege. */
+    public static boolean isReplicaSession(String command) {
+        return command.startsWith("Binlog Dump");
     }
 
-    List<Diagnosis> risks() {
+    public List<ReplicationRisk> risks() {
         // MariaDB and MySQL's older plugin use the older names.
         boolean legacyNames = values.containsKey("rpl_semi_sync_master_enabled");
         String prefix = legacyNames ? "rpl_semi_sync_master_" : "rpl_semi_sync_source_";
@@ -43,37 +35,37 @@ record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
             return semisynchronousRisks(prefix, prefix + (legacyNames ? "wait_no_slave" : "wait_no_replica"));
         }
         return listsReplicas || number("slaves_connected") > 0 || number(prefix + "clients") > 0
-                ? List.of(new Diagnosis(
+                ? List.of(new ReplicationRisk(
                         "the server has replicas, but " + prefix + "enabled is not ON, so they are asynchronous",
                         "Enable semisynchronous replication on the primary and on every replica that may be promoted."))
                 : List.of();
     }
 
-    private List<Diagnosis> semisynchronousRisks(String prefix, String waitWithoutReplica) {
-        List<Diagnosis> risks = new ArrayList<>();
+    private List<ReplicationRisk> semisynchronousRisks(String prefix, String waitWithoutReplica) {
+        List<ReplicationRisk> risks = new ArrayList<>();
         if (hasValue(prefix + "wait_point", "AFTER_COMMIT")) {
-            risks.add(new Diagnosis(
+            risks.add(new ReplicationRisk(
                     prefix + "wait_point is AFTER_COMMIT, so a branch is visible before a replica has it",
                     "Set " + prefix + "wait_point=AFTER_SYNC."));
         }
         if (number(prefix + "timeout") < MIN_TIMEOUT.toMillis()) {
-            risks.add(new Diagnosis(
+            risks.add(new ReplicationRisk(
                     prefix + "timeout is " + values.get(prefix + "timeout")
                             + " ms, after which replication becomes asynchronous",
                     "Set " + prefix + "timeout=4294967295."));
         }
         if (hasValue(waitWithoutReplica, "OFF")) {
-            risks.add(new Diagnosis(
+            risks.add(new ReplicationRisk(
                     waitWithoutReplica + " is OFF, so replication becomes asynchronous when the replicas disconnect",
                     "Set " + waitWithoutReplica + "=ON."));
         }
         if (hasValue(prefix + "status", "OFF")) {
-            risks.add(new Diagnosis(
+            risks.add(new ReplicationRisk(
                     "semisynchronous replication has fallen back to asynchronous",
                     "Connect a semisynchronous replica and let it catch up."));
         }
         if (hasValue("binlog_format", "STATEMENT")) {
-            risks.add(new Diagnosis(
+            risks.add(new ReplicationRisk(
                     "binlog_format is STATEMENT, with which prepared branches can block a replica",
                     "Set binlog_format=ROW."));
         }

@@ -1,18 +1,17 @@
-package dev.concordat.participant.internal.jdbc.postgresql;
+package dev.concordat.protocol.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.recovery.Diagnosis;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which replication settings cause a warning at startup. */
-class ReplicationCheckTest {
+/** Tests which replication settings cause a warning. */
+class PostgresReplicationTest {
 
     @ParameterizedTest
     @CsvSource({"'', on, false", "'', off, false", "*, on, true", "*, remote_write, true", "s1, remote_apply, false"})
     void acceptsASingleServerAndSynchronousReplication(String names, String level, boolean standbys) {
-        assertThat(ReplicationCheck.diagnose(names, level, standbys)).isEmpty();
+        assertThat(PostgresReplication.diagnose(names, level, standbys)).isEmpty();
     }
 
     @ParameterizedTest
@@ -22,7 +21,7 @@ class ReplicationCheckTest {
         "*, off, false, synchronous_commit is off"
     })
     void reportsSettingsThatCanLoseABranch(String names, String level, boolean standbys, String problem) {
-        assertThat(ReplicationCheck.diagnose(names, level, standbys).map(Diagnosis::problem))
+        assertThat(PostgresReplication.diagnose(names, level, standbys).map(ReplicationRisk::problem))
                 .get()
                 .asString()
                 .contains(problem);

@@ -1,16 +1,13 @@
-package dev.concordat.participant.internal.jdbc.postgresql;
+package dev.concordat.protocol.internal;
 
-import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
-import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.List;
 import java.util.Optional;
-import javax.sql.DataSource;
 
 /** Finds the replication settings with which a failover can lose a prepared or committed branch. */
-final class ReplicationCheck {
+public final class PostgresReplication {
 
     /** Needs no privileges. The sender of a physical standby, unlike a logical one, is connected to no database. */
-    private static final String SETTINGS = """
+    public static final String SETTINGS = """
             select pg_catalog.current_setting('synchronous_standby_names') as names,
                    pg_catalog.current_setting('synchronous_commit') as level,
                    exists (select from pg_catalog.pg_stat_replication r
@@ -20,30 +17,21 @@ final class ReplicationCheck {
 
     private static final List<String> LOCAL_LEVELS = List.of("off", "local");
 
-    private ReplicationCheck() {}
+    private PostgresReplication() {}
 
-    static List<Diagnosis> risks(DataSource dataSource) {
-        return IndependentJdbc.of(dataSource)
-                .query(
-                        SETTINGS,
-                        (row, number) ->
-                                diagnose(row.getString("names"), row.getString("level"), row.getBoolean("standbys")))
-                .stream()
-                .flatMap(Optional::stream)
-                .toList();
-    }
-
-    static Optional<Diagnosis> diagnose(String standbyNames, String level, boolean hasStandbys) {
+    /** Takes the columns of {@link #SETTINGS}. */
+    public static Optional<ReplicationRisk> diagnose(String standbyNames, String level, boolean hasStandbys) {
         if (standbyNames.isBlank()) {
             return hasStandbys
-                    ? Optional.of(new Diagnosis(
-                            "the server has standbys, but synchronous_standby_names is empty, so they are asynchronous",
-                            "Name every standby that may be promoted in synchronous_standby_names, and keep"
-                                    + " synchronous_commit=on."))
+                    ? Optional.of(
+                            new ReplicationRisk(
+                                    "the server has standbys, but synchronous_standby_names is empty, so they are asynchronous",
+                                    "Name every standby that may be promoted in synchronous_standby_names, and keep"
+                                            + " synchronous_commit=on. With Patroni, set synchronous_mode and synchronous_mode_strict."))
                     : Optional.empty();
         }
         return LOCAL_LEVELS.contains(level)
-                ? Optional.of(new Diagnosis(
+                ? Optional.of(new ReplicationRisk(
                         "synchronous_commit is " + level + ", so branches do not wait for the synchronous standby",
                         "Set synchronous_commit=on for this service: check the server, the database, the role and the"
                                 + " pool's initialization SQL."))

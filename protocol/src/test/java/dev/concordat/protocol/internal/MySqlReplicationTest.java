@@ -1,14 +1,13 @@
-package dev.concordat.participant.internal.jdbc.mysql;
+package dev.concordat.protocol.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ReplicationSettingsTest {
+class MySqlReplicationTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -25,13 +24,13 @@ class ReplicationSettingsTest {
                 "ON",
                 "rpl_semi_sync_" + role + "_timeout",
                 "18446744073709551615"));
-        assertThat(new ReplicationSettings(values, true).risks()).isEmpty();
+        assertThat(new MySqlReplication(values, true).risks()).isEmpty();
 
         values.put(name, value);
 
-        assertThat(new ReplicationSettings(values, true).risks())
+        assertThat(new MySqlReplication(values, true).risks())
                 .singleElement()
-                .extracting(Diagnosis::remedy)
+                .extracting(ReplicationRisk::remedy)
                 .asString()
                 .contains(remedy);
     }
@@ -44,6 +43,6 @@ class ReplicationSettingsTest {
         "rpl_semi_sync_source_clients,1,false,1"
     })
     void reportsAsynchronousReplicationOnlyWithAReplica(String name, String value, boolean listed, int risks) {
-        assertThat(new ReplicationSettings(Map.of(name, value), listed).risks()).hasSize(risks);
+        assertThat(new MySqlReplication(Map.of(name, value), listed).risks()).hasSize(risks);
     }
 }
