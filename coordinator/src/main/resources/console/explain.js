@@ -254,7 +254,7 @@ export function explain(transaction, now) {
     return {
       tone: 'alarm',
       headline: `${who} cannot prove that ${names.length > 1 ? 'their parts were' : 'its part was'} committed.`,
-      meaning: `The decision is to commit, but at ${who} there is neither the prepared change nor the proof that it was committed. It may have been committed or rolled back manually, or the database was restored to an earlier time.`,
+      meaning: `The decision is to commit, but at ${who} there is neither the prepared change nor the proof that it was committed. It may have been committed or rolled back manually, or the database was restored to an earlier time or failed over to an asynchronous replica.`,
       next: `Check the data of ${who}. If the proof is available again, retry. If not, record what you found there.`,
       act: true,
     }

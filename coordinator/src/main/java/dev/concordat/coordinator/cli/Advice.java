@@ -127,7 +127,8 @@ final class Advice {
         return List.of(
                 NextStep.of("Branch " + name + ": " + participant
                         + " finds neither the prepared work nor a proof of its commit. It was committed or rolled"
-                        + " back manually, or its database was restored. Check the data there."),
+                        + " back manually, or its database was restored or failed over to an asynchronous replica."
+                        + " Check the data there."),
                 NextStep.of(
                         "If the proof is available again (a restore finished, or the wrong database was"
                                 + " configured), retry, which is always safe:",

@@ -6,6 +6,8 @@ import dev.concordat.coordinator.cli.audit.rules.MySqlServerReading;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.protocol.internal.MySqlReplication;
+import dev.concordat.protocol.internal.ReplicationRisk;
 import dev.concordat.protocol.internal.XaName;
 import dev.concordat.protocol.internal.XaNames;
 import dev.concordat.protocol.internal.XaTimeouts;
@@ -15,7 +17,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
@@ -129,10 +134,24 @@ final class MySqlReader implements ProductReader {
 
     @Override
     public ServerReading server(Connection connection) throws SQLException {
+        List<ReplicationRisk> risks = replication(connection).risks();
         return Queries.one(
                 connection,
                 SERVER,
-                row -> new MySqlServerReading(row.getString(1), row.getBoolean(2), row.getBoolean(3)));
+                row -> new MySqlServerReading(row.getString(1), row.getBoolean(2), row.getBoolean(3), risks));
+    }
+
+    private static MySqlReplication replication(Connection connection) throws SQLException {
+        Map<String, String> values = new HashMap<>();
+        for (String query : MySqlReplication.QUERIES) {
+            Queries.list(
+                            connection,
+                            query,
+                            row -> Map.entry(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2)))
+                    .forEach(variable -> values.put(variable.getKey(), variable.getValue()));
+        }
+        List<String> commands = Queries.list(connection, "show processlist", row -> row.getString("Command"));
+        return new MySqlReplication(values, commands.stream().anyMatch(MySqlReplication::isReplicaSession));
     }
 
     @Override

@@ -5,6 +5,8 @@ import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.protocol.internal.PostgresReplication;
+import dev.concordat.protocol.internal.ReplicationRisk;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -110,6 +112,11 @@ final class PostgresReader implements ProductReader {
 
     @Override
     public ServerReading server(Connection connection) throws SQLException {
+        Optional<ReplicationRisk> risk = Queries.one(
+                connection,
+                PostgresReplication.SETTINGS,
+                row -> PostgresReplication.diagnose(
+                        row.getString("names"), row.getString("level"), row.getBoolean("standbys")));
         return Queries.one(
                 connection,
                 SERVER,
@@ -122,7 +129,8 @@ final class PostgresReader implements ProductReader {
                         row.getInt("slots"),
                         row.getInt("used"),
                         row.getLong("oldest"),
-                        row.getLong("freeze")));
+                        row.getLong("freeze"),
+                        risk.stream().toList()));
     }
 
     @Override

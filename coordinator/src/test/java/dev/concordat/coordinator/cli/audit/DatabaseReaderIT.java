@@ -65,6 +65,22 @@ class DatabaseReaderIT {
     }
 
     @Test
+    void readsTheRiskOfAnAsynchronousStandby() throws SQLException {
+        try (LocalPostgres server = LocalPostgres.start();
+                Connection admin = server.admin().connect()) {
+            PostgresReader reader = new PostgresReader();
+            assertThat(reader.server(admin).replicationRisks()).isEmpty();
+
+            Queries.execute(admin, "select pg_create_physical_replication_slot('standby')");
+
+            assertThat(reader.server(admin).replicationRisks())
+                    .singleElement()
+                    .asString()
+                    .contains("they are asynchronous");
+        }
+    }
+
+    @Test
     void readsAllRowsUpToTheLimit() throws SQLException {
         rows(3, "bank-1");
 

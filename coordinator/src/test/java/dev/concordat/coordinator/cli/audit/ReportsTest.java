@@ -88,7 +88,7 @@ class ReportsTest {
     private Evidence evidence() {
         List<DatabaseReading> readings = List.of(new DatabaseReading(
                 "bank_b",
-                new PostgresServerReading("127.0.0.1:5432", NOW, true, true, "on", 1000, 2, 50, 200_000_000),
+                new PostgresServerReading("127.0.0.1:5432", NOW, true, true, "on", 1000, 2, 50, 200_000_000, List.of()),
                 prepared,
                 List.of(),
                 true,

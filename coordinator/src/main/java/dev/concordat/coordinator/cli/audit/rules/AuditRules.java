@@ -36,6 +36,11 @@ public final class AuditRules {
                         PostgresServerRules.evaluate(server, usesTcc(evidence, reading), ofDatabase);
                     case MySqlServerReading server -> server.evaluate(ofDatabase);
                 }
+                // A note, because the standby may be one that is never promoted.
+                reading.server()
+                        .replicationRisks()
+                        .forEach(risk -> ofDatabase.add(
+                                Severity.NOTE, Rule.ASYNCHRONOUS_REPLICATION, risk.describe(), risk.remedy()));
             }
             DatabaseRules.evaluate(reading, ofDatabase);
             reading.prepared().stream()

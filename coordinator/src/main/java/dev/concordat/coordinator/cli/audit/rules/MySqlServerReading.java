@@ -1,5 +1,8 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
+import dev.concordat.protocol.internal.ReplicationRisk;
+import java.util.List;
+
 /**
  * The settings of a MySQL or MariaDB server.
  *
@@ -7,7 +10,9 @@ package dev.concordat.coordinator.cli.audit.rules;
  * @param flushesLog whether {@code innodb_flush_log_at_trx_commit} flushes at every prepare and commit
  * @param syncsBinlog whether the binary log is off or {@code sync_binlog} is 1
  */
-public record MySqlServerReading(String server, boolean flushesLog, boolean syncsBinlog) implements ServerReading {
+public record MySqlServerReading(
+        String server, boolean flushesLog, boolean syncsBinlog, List<ReplicationRisk> replicationRisks)
+        implements ServerReading {
 
     void evaluate(DatabaseFindings findings) {
         if (!flushesLog) {

@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
+import dev.concordat.protocol.internal.ReplicationRisk;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The settings and state of a PostgreSQL server.
@@ -24,7 +26,8 @@ public record PostgresServerReading(
         int slots,
         int used,
         long oldestXidAge,
-        long freezeMaxAge)
+        long freezeMaxAge,
+        List<ReplicationRisk> replicationRisks)
         implements ServerReading {
 
     @Override

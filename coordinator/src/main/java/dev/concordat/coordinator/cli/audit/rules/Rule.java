@@ -50,6 +50,8 @@ public enum Rule {
     FULL_PAGE_WRITES_OFF,
     /** Tombstones can be lost. */
     SYNCHRONOUS_COMMIT_OFF,
+    /** A failover can lose branches. */
+    ASYNCHRONOUS_REPLICATION,
     /** The server allows no prepared transactions. */
     NO_SLOTS,
     /** Few slots for prepared transactions are left. */

@@ -205,7 +205,8 @@ final class TransactionRules {
                         new Description(
                                         "The participant cannot prove the outcome of the branch"
                                                 + (branch.lastError() == null ? "" : " (" + branch.lastError() + ")")
-                                                + ": it was committed or rolled back manually, or the database was restored."
+                                                + ": it was committed or rolled back manually, or the database was restored"
+                                                + " or failed over to an asynchronous replica."
                                                 + purgeNote(),
                                         "Check the data. To record what you found:")
                                 .withCommand("show", view.transaction())
@@ -275,7 +276,7 @@ final class TransactionRules {
                                                 evidence.participantDatabases().of(branch.participant()))
                                         + " it is neither prepared nor committed: its work is lost there, while the other branches"
                                         + " commit. It was rolled back manually, or the database was restored or lost acknowledged"
-                                        + " writes.",
+                                        + " writes, as in a failover to an asynchronous replica.",
                                 "Check the data of this branch and repair what is missing; then record the outcome:")
                         .withCommand(
                                 "resolve",
@@ -308,7 +309,8 @@ final class TransactionRules {
                                 + " that it is committed, and no fence row proves it in "
                                 + String.join(
                                         ", ", evidence.participantDatabases().of(branch.participant())) + ".",
-                        "Was the database restored to an earlier time, or were rows deleted? Check the data of"
+                        "Was the database restored to an earlier time, did it fail over to an asynchronous replica, or were rows"
+                                + " deleted? Check the data of"
                                 + " this branch: its work may be lost.")));
     }
 

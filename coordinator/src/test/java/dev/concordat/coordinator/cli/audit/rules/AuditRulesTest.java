@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli.audit.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.protocol.internal.PostgresReplication;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -63,7 +64,16 @@ class AuditRulesTest {
     private static PostgresServerReading with(
             boolean fsync, boolean pages, String commit, int slots, int used, long age) {
         return new PostgresServerReading(
-                "127.0.0.1:5432", EvidenceBuilder.CREATED, fsync, pages, commit, slots, used, age, 200_000_000);
+                "127.0.0.1:5432",
+                EvidenceBuilder.CREATED,
+                fsync,
+                pages,
+                commit,
+                slots,
+                used,
+                age,
+                200_000_000,
+                List.of());
     }
 
     static Stream<FindingCase> contradictions() {
@@ -244,6 +254,23 @@ class AuditRulesTest {
                         Rule.SYNCHRONOUS_COMMIT_OFF,
                         "off",
                         new EvidenceBuilder().server(with(true, true, "off", 100, 2, 50))),
+                new FindingCase(
+                        Rule.ASYNCHRONOUS_REPLICATION,
+                        Severity.NOTE,
+                        "a standby",
+                        new EvidenceBuilder()
+                                .server(new PostgresServerReading(
+                                        "127.0.0.1:5432",
+                                        EvidenceBuilder.CREATED,
+                                        true,
+                                        true,
+                                        "on",
+                                        100,
+                                        2,
+                                        50,
+                                        200_000_000,
+                                        PostgresReplication.diagnose("", "on", true).stream()
+                                                .toList()))),
                 warning(Rule.NO_SLOTS, "none", new EvidenceBuilder().server(with(true, true, "on", 0, 0, 0))),
                 warning(
                         Rule.SLOTS_SHORT,
@@ -443,6 +470,7 @@ class AuditRulesTest {
                         "ours",
                         new EvidenceBuilder().prepared("a", "1", "bank-a", 3).unknown()),
                 new CleanCase(Rule.FSYNC_OFF, "on", whole()),
+                new CleanCase(Rule.ASYNCHRONOUS_REPLICATION, "no standby", whole()),
                 new CleanCase(Rule.FULL_PAGE_WRITES_OFF, "on", whole()),
                 new CleanCase(
                         Rule.SYNCHRONOUS_COMMIT_OFF,

@@ -21,7 +21,7 @@ final class EvidenceBuilder {
     static final Instant CREATED = TRANSACTION.createdAt();
     static final Instant DECIDED = CREATED.plusSeconds(1);
     static final PostgresServerReading HEALTHY =
-            new PostgresServerReading("127.0.0.1:5432", CREATED, true, true, "on", 100, 2, 50, 200_000_000);
+            new PostgresServerReading("127.0.0.1:5432", CREATED, true, true, "on", 100, 2, 50, 200_000_000, List.of());
 
     private final List<FenceRow> fence = new ArrayList<>();
     private final List<PreparedBranch> prepared = new ArrayList<>();
@@ -273,7 +273,8 @@ final class EvidenceBuilder {
                 server.slots(),
                 server.used(),
                 server.oldestXidAge(),
-                server.freezeMaxAge());
+                server.freezeMaxAge(),
+                server.replicationRisks());
     }
 
     static BranchName name(String branch, String participant) {
