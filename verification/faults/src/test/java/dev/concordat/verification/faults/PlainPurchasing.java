@@ -75,7 +75,7 @@ final class PlainPurchasing {
     }
 
     /** The audit rejects a response that is neither a commit nor an abort. */
-    private static String describe(Response commit) {
+    static String describe(Response commit) {
         if (commit.status() == 200) {
             return ShopController.COMMITTED;
         }

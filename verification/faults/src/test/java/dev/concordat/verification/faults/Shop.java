@@ -40,11 +40,11 @@ final class Shop implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Libraries of the bookshop that would only slow the start down. */
-    private static final String UNUSED =
+    static final String UNUSED =
             "-data-|spring-cloud|feign|netty|reactor|webflux|webclient|codec|aspect|security|artemis|grpc|eclipse"
                     + "|httpclient5|httpcore5|jetty|okhttp|flyway";
 
-    private static final String JPA = "|hibernate|jpa|jakarta.persistence|-orm";
+    static final String JPA = "|hibernate|jpa|jakarta.persistence|-orm";
     private static final Path NGINX_LOG = Path.of("target/site-logs/faults-nginx.log");
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();

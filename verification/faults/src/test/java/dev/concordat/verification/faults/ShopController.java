@@ -47,6 +47,14 @@ class ShopController {
         entries.add(purchase, part);
     }
 
+    /** Has a body, because Spring MVC responds with an empty 200 if a local transaction fails with an {@code EOFException}. */
+    @Transactional
+    @PutMapping("/local/{purchase}")
+    public String addLocally(@PathVariable("purchase") long purchase) {
+        entries.add(purchase, "local");
+        return COMMITTED;
+    }
+
     /** An instance with a relay target writes there and then fails. Any other instance succeeds without work. */
     @PutMapping("/relay/entries/{purchase}/{part}")
     public ResponseEntity<Void> relay(@PathVariable("purchase") long purchase, @PathVariable("part") String part) {

@@ -4,6 +4,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +39,15 @@ public final class AuditCommand {
                 stack.coordinators().stream().map(node -> node.url().toString()).collect(Collectors.joining(",")),
                 stack.databases().stream().map(AuditCommand::argument).toList(),
                 stack.bankDatabase(0).password());
+    }
+
+    /** Creates the command for databases that have the same password. */
+    public static AuditCommand of(Path jar, URI coordinator, List<Database> databases) {
+        return new AuditCommand(
+                jar,
+                coordinator.toString(),
+                databases.stream().map(AuditCommand::argument).toList(),
+                databases.getFirst().password());
     }
 
     /** On MariaDB, each database has its own user. */

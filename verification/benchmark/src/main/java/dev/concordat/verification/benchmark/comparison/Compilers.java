@@ -1,7 +1,7 @@
 package dev.concordat.verification.benchmark.comparison;
 
 import dev.concordat.verification.benchmark.Settings;
-import dev.concordat.verification.chaos.host.Shell;
+import dev.concordat.verification.stack.host.Shell;
 import java.util.List;
 import java.util.stream.Stream;
 

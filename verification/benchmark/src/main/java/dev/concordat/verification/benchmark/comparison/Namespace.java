@@ -1,6 +1,6 @@
 package dev.concordat.verification.benchmark.comparison;
 
-import dev.concordat.verification.chaos.host.Shell;
+import dev.concordat.verification.stack.host.Shell;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

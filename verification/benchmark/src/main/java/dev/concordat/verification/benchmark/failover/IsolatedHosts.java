@@ -1,9 +1,9 @@
 package dev.concordat.verification.benchmark.failover;
 
-import dev.concordat.verification.chaos.host.CleanupGuard;
+import dev.concordat.verification.stack.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.Firewall;
-import dev.concordat.verification.chaos.host.Host;
-import dev.concordat.verification.chaos.host.Network;
+import dev.concordat.verification.stack.host.Host;
+import dev.concordat.verification.stack.host.Network;
 import dev.concordat.verification.chaos.host.PacketRule;
 import dev.concordat.verification.chaos.host.RunDirectory;
 import dev.concordat.verification.stack.Site;

@@ -1,5 +1,7 @@
 package dev.concordat.verification.chaos.host;
 
+import dev.concordat.verification.stack.host.Host;
+import dev.concordat.verification.stack.host.Shell;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

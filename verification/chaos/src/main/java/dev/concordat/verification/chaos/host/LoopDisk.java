@@ -1,5 +1,7 @@
 package dev.concordat.verification.chaos.host;
 
+import dev.concordat.verification.stack.host.CleanupGuard;
+import dev.concordat.verification.stack.host.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

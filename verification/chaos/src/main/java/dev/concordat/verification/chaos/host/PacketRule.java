@@ -1,5 +1,7 @@
 package dev.concordat.verification.chaos.host;
 
+import dev.concordat.verification.stack.host.Host;
+
 /** A rule for the packets that a host receives from another. */
 public sealed interface PacketRule {
 

@@ -1,5 +1,6 @@
 package dev.concordat.verification.chaos.host;
 
+import dev.concordat.verification.stack.host.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.concordat.verification.chaos.process;
 
-import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.stack.Commands;
+import dev.concordat.verification.stack.host.Network;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.nio.file.Path;

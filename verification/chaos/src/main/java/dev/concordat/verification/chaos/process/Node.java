@@ -1,7 +1,7 @@
 package dev.concordat.verification.chaos.process;
 
-import dev.concordat.verification.chaos.host.Host;
-import dev.concordat.verification.chaos.host.Shell;
+import dev.concordat.verification.stack.host.Host;
+import dev.concordat.verification.stack.host.Shell;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.concordat.verification.chaos.process;
 
 import dev.concordat.verification.chaos.host.FaultControl;
-import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.stack.Site;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.stack.host.Network;
 import dev.concordat.verification.support.PostgresSite;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,18 +1,18 @@
 package dev.concordat.verification.chaos.process;
 
-import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.Firewall;
-import dev.concordat.verification.chaos.host.Host;
 import dev.concordat.verification.chaos.host.LoopDisk;
-import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.RunDirectory;
-import dev.concordat.verification.chaos.host.Shell;
 import dev.concordat.verification.chaos.host.Tools;
 import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.StackPlan;
+import dev.concordat.verification.stack.host.CleanupGuard;
+import dev.concordat.verification.stack.host.Host;
+import dev.concordat.verification.stack.host.Network;
+import dev.concordat.verification.stack.host.Shell;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;

@@ -1,7 +1,6 @@
 package dev.concordat.verification.chaos.run;
 
 import dev.concordat.verification.chaos.host.FaultControl;
-import dev.concordat.verification.chaos.host.Host;
 import dev.concordat.verification.chaos.host.PacketDelayer;
 import dev.concordat.verification.chaos.host.PacketRule;
 import dev.concordat.verification.chaos.oracle.Sleep;
@@ -10,6 +9,7 @@ import dev.concordat.verification.chaos.process.TestBed;
 import dev.concordat.verification.chaos.schedule.Fault;
 import dev.concordat.verification.chaos.schedule.Step;
 import dev.concordat.verification.chaos.schedule.Target;
+import dev.concordat.verification.stack.host.Host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,9 +1,9 @@
 package dev.concordat.verification.chaos.run;
 
-import dev.concordat.verification.chaos.host.Host;
 import dev.concordat.verification.chaos.process.Node;
 import dev.concordat.verification.chaos.process.TestBed;
 import dev.concordat.verification.chaos.schedule.Target;
+import dev.concordat.verification.stack.host.Host;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,6 @@ package dev.concordat.verification.chaos.crash;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.chaos.host.Shell;
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.History;
 import dev.concordat.verification.chaos.oracle.Sleep;
@@ -13,6 +12,7 @@ import dev.concordat.verification.stack.Site;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.stack.host.Shell;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresSite;

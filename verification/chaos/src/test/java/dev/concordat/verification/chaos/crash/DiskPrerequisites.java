@@ -1,8 +1,8 @@
 package dev.concordat.verification.chaos.crash;
 
-import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Tools;
+import dev.concordat.verification.stack.host.CleanupGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.concordat.verification.chaos.crash;
 
-import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Tools;
+import dev.concordat.verification.stack.host.CleanupGuard;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.PostgresSite;

@@ -2,6 +2,7 @@ package dev.concordat.verification.chaos.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.verification.stack.host.Host;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

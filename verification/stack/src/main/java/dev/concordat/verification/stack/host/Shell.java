@@ -1,4 +1,4 @@
-package dev.concordat.verification.chaos.host;
+package dev.concordat.verification.stack.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +23,7 @@ public final class Shell {
     }
 
     /** Like {@link #run}, with the given standard input. */
-    static String runWithInput(String input, List<String> command) {
+    public static String runWithInput(String input, List<String> command) {
         Process process = start(command);
         try {
             process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
@@ -44,7 +44,7 @@ public final class Shell {
     }
 
     /** Whether a command succeeds. */
-    static boolean tryRun(String... command) {
+    public static boolean tryRun(String... command) {
         try {
             run(command);
             return true;

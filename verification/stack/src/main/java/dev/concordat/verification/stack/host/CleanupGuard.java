@@ -1,4 +1,4 @@
-package dev.concordat.verification.chaos.host;
+package dev.concordat.verification.stack.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
