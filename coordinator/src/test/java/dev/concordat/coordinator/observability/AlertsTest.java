@@ -23,6 +23,8 @@ class AlertsTest {
         List<String> anchors = Files.readAllLines(Path.of("..", "docs", "operating", "runbook.md")).stream()
                 .filter(line -> line.startsWith("## "))
                 .map(line -> line.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
+                // A failover shows in the alerts about unfinished transactions.
+                .filter(anchor -> !anchor.equals("a-database-has-failed-over"))
                 .toList();
 
         assertThat(Monitoring.alerts()).hasSizeGreaterThan(5).allSatisfy(alert -> assertThat(
