@@ -35,44 +35,6 @@ final class PatroniCluster implements ReplicatedDatabase {
     private static final ConditionFactory EVENTUALLY =
             await().atMost(Shop.LIMIT).pollInterval(Duration.ofMillis(500)).ignoreExceptions();
 
-    /** The first three settings are far below Patroni's defaults, to shorten the test. */
-    private static final String CONFIGURATION = """
-            scope: shop
-            name: %1$s
-            restapi: {listen: "%2$s:8008", connect_address: "%2$s:8008"}
-            etcd3: {host: "%3$s"}
-            bootstrap:
-              dcs:
-                ttl: 12
-                loop_wait: 2
-                retry_timeout: 5
-                postgresql:
-                  parameters: {max_prepared_transactions: 100}
-              pg_hba: [host all all all trust, host replication all all trust]
-            postgresql:
-              listen: "%2$s:5432"
-              connect_address: "%2$s:5432"
-              data_dir: %4$s/%1$s
-              bin_dir: %5$s
-              pgpass: %4$s/%1$s.pgpass
-              basebackup: {checkpoint: fast}
-              authentication:
-                superuser: {username: postgres, password: postgres}
-                replication: {username: replicator, password: replicator}
-              parameters: {unix_socket_directories: "", ssl: "on", ssl_cert_file: %4$s/tls.crt, ssl_key_file: %4$s/tls.key}
-            """;
-
-    private static final String HAPROXY = """
-            listen primary
-              mode tcp
-              bind 127.0.0.1:%d
-              timeout connect 3s
-              timeout client 30m
-              timeout server 30m
-              option httpchk GET /primary
-              default-server port 8008 inter 1s fall 3 rise 1 on-marked-down shutdown-sessions
-            """;
-
     private final DatabaseHosts hosts;
     private final Route route;
     private final Path data;
@@ -119,7 +81,7 @@ final class PatroniCluster implements ReplicatedDatabase {
                             "haproxy",
                             "-db",
                             "-f",
-                            hosts.write("haproxy.cfg", HAPROXY.formatted(proxyPort) + servers)
+                            hosts.write("haproxy.cfg", proxyConfiguration() + servers)
                                     .toString()));
         }
         EVENTUALLY.until(() -> standbyStates().size() == 2);
@@ -143,7 +105,7 @@ final class PatroniCluster implements ReplicatedDatabase {
     private void startPatroni(Host host) {
         String binaries = Shell.run("sh", "-c", "ls -dv /usr/lib/postgresql/*/bin | tail -1")
                 .strip();
-        Path file = hosts.write(host + ".yml", CONFIGURATION.formatted(host, host.address(), etcd, data, binaries));
+        Path file = hosts.write(host + ".yml", configuration(host, binaries));
         hosts.start(
                 host,
                 "patroni",
@@ -155,6 +117,48 @@ final class PatroniCluster implements ReplicatedDatabase {
                         "--reset-env",
                         "/usr/bin/patroni",
                         file.toString()));
+    }
+
+    /** The three intervals are far below Patroni's defaults, to shorten the test. */
+    private String configuration(Host host, String binaries) {
+        return """
+            scope: shop
+            name: %1$s
+            restapi: {listen: "%2$s:8008", connect_address: "%2$s:8008"}
+            etcd3: {host: "%3$s"}
+            bootstrap:
+              dcs:
+                ttl: 12
+                loop_wait: 2
+                retry_timeout: 5
+                postgresql:
+                  parameters: {max_prepared_transactions: 100}
+              pg_hba: [host all all all trust, host replication all all trust]
+            postgresql:
+              listen: "%2$s:5432"
+              connect_address: "%2$s:5432"
+              data_dir: %4$s/%1$s
+              bin_dir: %5$s
+              pgpass: %4$s/%1$s.pgpass
+              basebackup: {checkpoint: fast}
+              authentication:
+                superuser: {username: postgres, password: postgres}
+                replication: {username: replicator, password: replicator}
+              parameters: {unix_socket_directories: "", ssl: "on", ssl_cert_file: %4$s/tls.crt, ssl_key_file: %4$s/tls.key}
+            """.formatted(host, host.address(), etcd, data, binaries);
+    }
+
+    private String proxyConfiguration() {
+        return """
+            listen primary
+              mode tcp
+              bind 127.0.0.1:%d
+              timeout connect 3s
+              timeout client 30m
+              timeout server 30m
+              option httpchk GET /primary
+              default-server port 8008 inter 1s fall 3 rise 1 on-marked-down shutdown-sessions
+            """.formatted(proxyPort);
     }
 
     private void patronictl(String... arguments) {

@@ -74,6 +74,8 @@ public final class Network {
         String name = host.namespace();
         cleanupGuard.onExit("[ ! -e /run/netns/%s ] || ip netns del %s".formatted(name, name));
         Shell.run("ip", "netns", "add", name);
+        // A socket that still retransmits keeps its namespace, and with it the link.
+        cleanupGuard.onExit("[ ! -e /sys/class/net/%s ] || ip link del %s".formatted(link, link));
         Shell.run("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", name);
         Shell.run("ip", "link", "set", link, "master", bridge, "up");
         Shell.run("ip", "-n", name, "addr", "add", host.address() + "/24", "dev", "eth0");
