@@ -25,10 +25,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
@@ -686,6 +689,57 @@ class CallsIT {
 
             assertHotelCommits(
                     IntStream.range(0, 8).mapToObj(i -> "parallel-" + i).toArray(String[]::new));
+        }
+
+        @Test
+        void staysAtomicWhenThreadsShareIt() throws Exception {
+            ExecutorService threads = Executors.newCachedThreadPool();
+            try (SharedClients clients = new SharedClients(travel, hotel)) {
+                for (Map.Entry<String, SharedClients.Shared> client : clients.byName.entrySet()) {
+                    hotel.clear();
+                    CyclicBarrier start = new CyclicBarrier(8);
+                    List<Callable<Boolean>> users = IntStream.range(0, 8)
+                            .mapToObj(user -> GlobalTransactionContext.outside(
+                                    () -> useThenAbort(client.getValue(), user, start)))
+                            .toList();
+                    for (Future<Boolean> user : threads.invokeAll(users)) {
+                        assertThat(user).as(client.getKey()).succeedsWithin(Duration.ZERO);
+                    }
+                    assertThat(hotel.notes()).as(client.getKey()).containsExactly("1", "3", "5", "7");
+                    assertThat(hotel.unfinished()).as(client.getKey()).isEmpty();
+                }
+            } finally {
+                threads.shutdownNow();
+            }
+        }
+
+        /** Users with an odd number write outside any transaction, and the others abort theirs. */
+        private boolean useThenAbort(SharedClients.Shared client, int user, CyclicBarrier start) throws Exception {
+            start.await(1, TimeUnit.MINUTES);
+            for (int i = 0; i < 100; i++) {
+                assertThat(client.use().get()).isNotNull();
+            }
+            if (user % 2 == 1) {
+                client.call().write("" + user);
+            } else {
+                assertThatThrownBy(() -> journeys.run(() -> {
+                            client.call().write("" + user);
+                            throw new IllegalStateException("abort");
+                        }))
+                        .hasMessage("abort");
+            }
+            return true;
+        }
+
+        /** Unlike a race, this shows on any machine. */
+        @Test
+        void buildOnlyReadsTheFiltersOfASharedBuilder() {
+            WebClient.Builder shared = travel.bean(WebClient.Builder.class);
+
+            var unused = shared.filters(chain -> chain.forEach(filter -> shared.build()));
+            var unusedToo = shared.filters(List::clear).build();
+
+            var unusedAgain = shared.filters(chain -> assertThat(chain).isEmpty());
         }
 
         @Test

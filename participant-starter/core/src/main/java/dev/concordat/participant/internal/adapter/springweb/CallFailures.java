@@ -23,8 +23,7 @@ public final class CallFailures implements ObservationHandler<ClientRequestObser
     public static final String ATTRIBUTE = CallFailures.class.getName();
 
     /** A registry does not reveal its handlers, and many clients share one. */
-    private static final Set<ObservationRegistry> OBSERVED =
-            Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
+    private static final Set<ObservationRegistry> OBSERVED = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** Stands in for {@link ObservationRegistry#NOOP}, which accepts no handler. */
     private static final ObservationRegistry OWN = ObservationRegistry.create();
@@ -39,8 +38,11 @@ public final class CallFailures implements ObservationHandler<ClientRequestObser
     /** Adds the handler to a client's registry and returns it. For a client without one, returns the starter's. */
     public static ObservationRegistry addTo(ObservationRegistry registry) {
         ObservationRegistry used = registry.equals(ObservationRegistry.NOOP) ? OWN : registry;
-        if (OBSERVED.add(used)) {
-            used.observationConfig().observationHandler(new CallFailures());
+        // A second thread must not build its client before the handler is there.
+        synchronized (OBSERVED) {
+            if (OBSERVED.add(used)) {
+                used.observationConfig().observationHandler(new CallFailures());
+            }
         }
         return used;
     }

@@ -56,6 +56,8 @@ final class WatchedRestClient implements InvocationHandler {
             return proxy == arguments[0] || target == arguments[0];
         }
         if (target instanceof RestClient.Builder builder && method.getName().equals("build")) {
+            // A copy would end Spring's sharing of the builder's lists with its clients. These steps are safe in
+            // concurrent builds, because all write equivalent values and none resizes a list.
             RestClients.observeOnlyOuterInterceptors(builder);
             FallbackInterceptor.update(builder);
         }

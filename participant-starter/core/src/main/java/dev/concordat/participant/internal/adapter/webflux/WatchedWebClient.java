@@ -80,7 +80,13 @@ public final class WatchedWebClient implements InvocationHandler {
             return proxy == arguments[0];
         }
         if (target instanceof WebClient.Builder builder && method.getName().equals("build")) {
-            builder.filters(InnermostFilter::addTo).filters(chain -> RemovedFilter.update(chain, calls));
+            // Several threads may build from one builder, so only a copy is changed.
+            return decorate(
+                    builder.clone()
+                            .filters(InnermostFilter::addTo)
+                            .filters(chain -> RemovedFilter.update(chain, calls))
+                            .build(),
+                    calls);
         }
         Object result =
                 AopUtils.invokeJoinpointUsingReflection(target, method, arguments == null ? new Object[0] : arguments);
