@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.CookieManager;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.http.HttpClient.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
 import org.apache.hc.core5.util.Timeout;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -81,6 +83,7 @@ class ConnectionLimitsTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Semaphore row = new Semaphore(0);
     private final List<String> cookies = new CopyOnWriteArrayList<>();
+    private final List<String> upgrades = new CopyOnWriteArrayList<>();
     private final List<Object> clients = new ArrayList<>();
 
     ConnectionLimitsTest() throws IOException {
@@ -97,6 +100,7 @@ class ConnectionLimitsTest {
             exchange.getResponseHeaders().set("Set-Cookie", "session=1; Path=/");
         }
         cookies.add(String.valueOf(exchange.getRequestHeaders().getFirst("Cookie")));
+        upgrades.add(String.valueOf(exchange.getRequestHeaders().getFirst("Upgrade")));
         exchange.getResponseHeaders().set(BranchesHeader.NAME, "");
         exchange.sendResponseHeaders(204, -1);
         exchange.close();
@@ -135,6 +139,44 @@ class ConnectionLimitsTest {
         occupy(MANY, () -> inTransaction(() -> client.accept("/wait")));
 
         assertThat(cookies).containsExactly("null", "session=1");
+    }
+
+    @Test
+    @SuppressWarnings("UnnecessaryMethodReference") // It hides the type of the builder.
+    void jdkClientKeepsHttp2OnlyBehindAMethodReference() {
+        var jdk = ClientHttpRequestFactoryBuilder.jdk()
+                .withHttpClientCustomizer(client -> client.version(Version.HTTP_2));
+        ClientHttpRequestFactoryBuilder<?> reference = jdk::build;
+
+        inTransaction(() -> {
+            build(jdk, HttpRedirects.FOLLOW).accept("/read");
+            build(reference, HttpRedirects.FOLLOW).accept("/read");
+        });
+
+        assertThat(upgrades).containsExactly("null", "h2c");
+    }
+
+    static Stream<Object> startingBuilders() {
+        Consumer<org.eclipse.jetty.client.HttpClient> start = client -> LifeCycle.start(client);
+        return Stream.of(
+                ClientHttpRequestFactoryBuilder.jetty().withHttpClientCustomizer(start),
+                ClientHttpConnectorBuilder.jetty().withHttpClientCustomizer(start));
+    }
+
+    @ParameterizedTest
+    @MethodSource("startingBuilders")
+    void jettyClientThatACustomizerStartsServesTransactions(Object builder) {
+        Consumer<String> following = build(builder, HttpRedirects.FOLLOW);
+        Consumer<String> notFollowing = build(builder, HttpRedirects.DONT_FOLLOW);
+
+        notFollowing.accept("/login");
+        inTransaction(() -> {
+            notFollowing.accept("/read");
+            following.accept("/login");
+            following.accept("/read");
+        });
+
+        assertThat(cookies).containsExactly("null", "session=1", "null", "session=1");
     }
 
     @ParameterizedTest

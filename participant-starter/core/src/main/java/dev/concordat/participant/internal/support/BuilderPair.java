@@ -1,12 +1,15 @@
 package dev.concordat.participant.internal.support;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * The builders of the two clients behind one of the application's. Each is used once, {@code configured} first.
  *
  * @param configured builds the client for calls outside global transactions
- * @param transactional builds the client for the calls of global transactions, which shares the other one's cookies
+ * @param transactional builds the client for the calls of global transactions
+ * @param sharesCookies whether that client will get the other one's cookies, which is known once the other one is built
  */
-public record BuilderPair<B>(B configured, B transactional) {
+public record BuilderPair<B>(B configured, B transactional, BooleanSupplier sharesCookies) {
 
     /**
      * Replaces a client's default limit on connections. A call that waits for a locked row keeps its connection, so the limit must
@@ -14,8 +17,12 @@ public record BuilderPair<B>(B configured, B transactional) {
      */
     public static final int MAX_CONNECTIONS = 10_000;
 
-    /** Whether the clients differ in more than their redirects. */
-    public boolean differs() {
-        return !configured.equals(transactional);
+    public BuilderPair(B configured, B transactional) {
+        this(configured, transactional, () -> true);
+    }
+
+    /** Whether transactions gain from a second client even if the first follows no redirects. */
+    public boolean prefersSecondClient() {
+        return !configured.equals(transactional) && sharesCookies.getAsBoolean();
     }
 }

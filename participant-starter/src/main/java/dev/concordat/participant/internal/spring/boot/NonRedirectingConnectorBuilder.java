@@ -21,7 +21,7 @@ public record NonRedirectingConnectorBuilder(ClientHttpConnectorBuilder<?> build
         ClientHttpConnector configured = builders.configured().build(settings);
         HttpClientSettings effective = settings == null ? HttpClientSettings.defaults() : settings;
         boolean follow = effective.redirects() != HttpRedirects.DONT_FOLLOW;
-        if (!follow && !builders.differs()) {
+        if (!follow && !builders.prefersSecondClient()) {
             return new NonRedirectingConnector(configured, () -> configured, false);
         }
         HttpClientSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);

@@ -21,7 +21,7 @@ public record NonRedirectingFactoryBuilder(ClientHttpRequestFactoryBuilder<?> bu
         ClientHttpRequestFactory configured = builders.configured().build(settings);
         HttpClientSettings effective = settings == null ? HttpClientSettings.defaults() : settings;
         boolean follow = effective.redirects() != HttpRedirects.DONT_FOLLOW;
-        if (!follow && !builders.differs()) {
+        if (!follow && !builders.prefersSecondClient()) {
             return new NonRedirectingRequestFactory(configured, () -> configured, false);
         }
         HttpClientSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);

@@ -21,7 +21,7 @@ public record NonRedirectingConnectorBuilder(ClientHttpConnectorBuilder<?> build
         ClientHttpConnector configured = builders.configured().build(settings);
         ClientHttpConnectorSettings effective = settings == null ? ClientHttpConnectorSettings.defaults() : settings;
         boolean follow = effective.redirects() != HttpRedirects.DONT_FOLLOW;
-        if (!follow && !builders.differs()) {
+        if (!follow && !builders.prefersSecondClient()) {
             return new NonRedirectingConnector(configured, () -> configured, false);
         }
         ClientHttpConnectorSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);

@@ -22,7 +22,7 @@ public record NonRedirectingFactoryBuilder(ClientHttpRequestFactoryBuilder<?> bu
         ClientHttpRequestFactorySettings effective =
                 settings == null ? ClientHttpRequestFactorySettings.defaults() : settings;
         boolean follow = effective.redirects() != Redirects.DONT_FOLLOW;
-        if (!follow && !builders.differs()) {
+        if (!follow && !builders.prefersSecondClient()) {
             return new NonRedirectingRequestFactory(configured, () -> configured, false);
         }
         ClientHttpRequestFactorySettings withoutRedirects = effective.withRedirects(Redirects.DONT_FOLLOW);

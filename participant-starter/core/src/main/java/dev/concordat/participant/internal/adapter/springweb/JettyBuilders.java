@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.springweb;
 import dev.concordat.participant.internal.support.BuilderPair;
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +29,26 @@ public final class JettyBuilders {
     /** Returns the builders of both clients, for Spring Boot's builder of Jetty's request factories or connectors. */
     public static <B> BuilderPair<B> pair(B builder) {
         AtomicReference<@Nullable Object> cookies = new AtomicReference<>();
+        AtomicBoolean started = new AtomicBoolean();
         return new BuilderPair<>(
-                customize(builder, client -> cookies.set(cookiesOf(client))), customize(builder, client -> {
-                    client.setPropertyValue(COOKIES, cookies.get());
+                customize(builder, client -> {
+                    started.set(isStarted(client));
+                    cookies.set(cookiesOf(client));
+                }),
+                customize(builder, client -> {
+                    if (!isStarted(client)) {
+                        client.setPropertyValue(COOKIES, cookies.get());
+                    }
                     if (DEFAULT_CONNECTIONS.equals(client.getPropertyValue(CONNECTIONS))) {
                         client.setPropertyValue(CONNECTIONS, BuilderPair.MAX_CONNECTIONS);
                     }
-                }));
+                }),
+                () -> !started.get());
+    }
+
+    /** The application's customizers run first and may start the client, which then accepts no other cookie store. */
+    private static boolean isStarted(BeanWrapper client) {
+        return Boolean.TRUE.equals(client.getPropertyValue("started"));
     }
 
     /** Creates the store that the client would create when it starts. */
