@@ -21,6 +21,7 @@ import dev.concordat.verification.support.MySqlServer;
 import java.sql.CallableStatement;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -64,6 +66,7 @@ class XaProceduresIT {
         plain(database).execute("create table note (text varchar(64) primary key)");
         plain(database).execute(ROLLS_BACK);
         plain(database).execute(USES_SAVEPOINT);
+        plain(database).execute("create procedure counts(n int) insert into note (text) values (concat('count ', n))");
         return database;
     }
 
@@ -144,6 +147,51 @@ class XaProceduresIT {
         service.send(Order.COMMIT, call(newKey("1"), PrepareMode.ON_RETURN, driver, "call tries('undone')"));
 
         assertThat(notes()).containsExactlyInAnyOrder("kept", "taken");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "insert into note values ('a'), ('b') | ROW_COUNT()",
+                "select sql_calc_found_rows * from (select 1 union select 2) t limit 1 | found_rows ()"
+            })
+    void procedureTakesTheResultOfTheStatementBeforeIt(String before, String function) {
+        try (XaFixture fixture = new XaFixture(createDatabase())) {
+            // The first branch makes the second read the counter at its start.
+            for (int round = 0; round < 2; round++) {
+                BranchKey key = newKey("1");
+                fixture.branch(key, () -> {
+                    fixture.jdbc.execute("delete from note");
+                    fixture.jdbc.execute(before);
+                    fixture.jdbc.execute("call counts(" + function + ")");
+                });
+                fixture.send(Order.COMMIT, key);
+
+                assertThat(fixture.notes()).contains("count 2");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(MySqlDriver.class)
+    void ignoredRollbackNeverCommitsAfterAProcedureHasTakenRowCount(MySqlDriver driver) {
+        JdbcTemplate jdbc = new JdbcTemplate(service.dataSource(driver.name()));
+        TransactionTemplate local =
+                new TransactionTemplate(new JdbcTransactionManager(service.dataSource(driver.name())));
+        Function<String, List<BranchKey>> branch = procedure -> XaFixture.call(
+                newKey("1"),
+                PrepareMode.ON_RETURN,
+                () -> local.executeWithoutResult(status -> {
+                    jdbc.update("insert into note values ('a')");
+                    jdbc.execute("call " + procedure + "(row_count())");
+                }));
+
+        assertThatThrownBy(() -> branch.apply("books")).hasMessageContainingAll("may have run ROLLBACK", "Try again");
+        assertThatThrownBy(() -> branch.apply("books")).hasMessageContaining("Procedures called: books");
+        service.send(Order.COMMIT, branch.apply("counts"));
+
+        assertThat(notes()).containsExactly("a", "count 1");
     }
 
     @Test

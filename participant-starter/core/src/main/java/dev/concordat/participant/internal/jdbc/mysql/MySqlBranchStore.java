@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +44,7 @@ final class MySqlBranchStore implements BranchStore {
         this.database = database;
         this.xaRecover = new XaRecover(database);
         this.engines = new TableEngines(database);
-        this.schema = new XaSchema(database, engines, xaRecover, detached, new XaWarnings());
+        this.schema = new XaSchema(database, engines, xaRecover, detached, new XaWarnings(), new AtomicBoolean());
     }
 
     @Override

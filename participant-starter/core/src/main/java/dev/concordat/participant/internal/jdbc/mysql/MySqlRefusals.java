@@ -38,6 +38,14 @@ final class MySqlRefusals {
                         + procedures);
     }
 
+    static BranchRefusedException uncheckedRollback(BranchKey key) {
+        return Guards.refuse(
+                key.transaction(),
+                "branch " + key.branch() + " cannot be prepared: a stored procedure that takes"
+                        + " ROW_COUNT() or FOUND_ROWS() may have run ROLLBACK, which has no effect in an XA transaction."
+                        + " Try again, because this instance can check that from now on");
+    }
+
     static BranchRefusedException maybeNonTransactional(BranchKey key, List<String> tables, String route) {
         return Guards.refuse(
                 key.transaction(),

@@ -45,7 +45,7 @@ final class XaBranch implements OpenBranch {
         // The server enforces the lock timeout. Its session ids are unsigned.
         this.statementWait = new StatementWait(key, Integer.toUnsignedLong((int) driver.id()), Duration.ZERO);
         this.temporaryTables = new TemporaryTables(schema.database());
-        this.ignoredRollbacks = new IgnoredRollbacks(driver);
+        this.ignoredRollbacks = new IgnoredRollbacks(driver, schema.readsRollbacksAtStart());
         this.transaction = new XaTransaction(start, driver, schema, temporaryTables);
         this.writes = new XaWrites(key, driver, transaction.isReadOnly());
         if (watchdog != null) {
@@ -233,6 +233,9 @@ final class XaBranch implements OpenBranch {
             }
         }
         ignoredRollbacks.find(connection).ifPresent(this::onIgnoredRollback);
+        if (start.abortsOnIgnoredRollback() && ignoredRollbacks.isInconclusive(connection)) {
+            throw MySqlRefusals.uncheckedRollback(key);
+        }
         return writes.arePossible();
     }
 
