@@ -1,7 +1,10 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.BranchRefusedException;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +16,13 @@ public final class FailureSummary {
     private static final String POSTGRES_IN_FAILED_TRANSACTION = "25P02";
 
     /** PostgreSQL names the constraint in its first line, and the values in the next. */
-    private static final Pattern CONSTRAINT = Pattern.compile(".*? constraint \"(\\w+)\"");
+    private static final Pattern CONSTRAINT = Pattern.compile(".*? constraint \"(.{1,63}?)\"(?![^\\s\\p{Punct}]|\")");
+
+    /** PostgreSQL's words before the name of a constraint that can be deferred, by which applications tell failures apart. */
+    private static final Map<String, String> VIOLATIONS = Map.of(
+            "23505", "duplicate key value violates unique constraint",
+            "23503", "violates foreign key constraint",
+            "23P01", "conflicting key value violates exclusion constraint");
 
     private FailureSummary() {}
 
@@ -27,8 +36,25 @@ public final class FailureSummary {
         // The starter's refusals of a vote are fixed texts with a remedy.
         String text = failure instanceof BranchRefusedException refused
                 ? String.valueOf(refused.getMessage()).replace("Global transaction " + refused.transaction() + ": ", "")
-                : of(failure);
+                : of(failure) + violation(failure);
         return SqlStates.transienceMarker(failure) + text;
+    }
+
+    private static String violation(@Nullable Throwable failure) {
+        return failure instanceof SQLException sql && VIOLATIONS.containsKey(String.valueOf(sql.getSQLState()))
+                ? ": " + VIOLATIONS.get(sql.getSQLState())
+                        + constraint(sql).map(name -> " \"" + name + "\"").orElse("")
+                : "";
+    }
+
+    /** The messages of a batch and of MySQL, which has error codes, quote values in their first line. */
+    private static Optional<String> constraint(SQLException failure) {
+        SQLException first = failure instanceof BatchUpdateException ? failure.getNextException() : failure;
+        if (first == null || first.getErrorCode() != 0) {
+            return Optional.empty();
+        }
+        Matcher constraint = CONSTRAINT.matcher(String.valueOf(first.getMessage()));
+        return constraint.lookingAt() ? Optional.of(constraint.group(1)) : Optional.empty();
     }
 
     /** Returns a phrase such as "a lock timeout (java.sql.SQLException, SQLSTATE 55P03)". */
@@ -50,10 +76,9 @@ public final class FailureSummary {
             return "a lock timeout";
         }
         if (state.startsWith("23")) {
-            Matcher constraint = CONSTRAINT.matcher(String.valueOf(failure.getMessage()));
-            return constraint.lookingAt()
-                    ? "a violation of the constraint " + constraint.group(1)
-                    : "a constraint violation";
+            return constraint(failure)
+                    .map(name -> "a violation of the constraint " + name)
+                    .orElse("a constraint violation");
         }
         if (state.startsWith("40")) {
             return "a conflict with another transaction";
