@@ -1,9 +1,11 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.spring.properties.MdcProperties;
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
+import dev.concordat.participant.internal.transaction.context.LogContext;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.UndoneCalls;
@@ -51,7 +53,8 @@ class StrictModeConfiguration {
                 SingleTransactionProperties.isSet(environment),
                 RequiresNewProperties.read(environment).requiresNew(),
                 signatures,
-                new UndoneCalls(UndoneCallProperties.isSet(environment)));
+                new UndoneCalls(UndoneCallProperties.isSet(environment)),
+                new LogContext(MdcProperties.readKey(environment)));
     }
 
     private static boolean isAuto(Environment environment, String byDefault) {

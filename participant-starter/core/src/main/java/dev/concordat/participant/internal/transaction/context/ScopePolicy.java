@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param requiresNew what a local {@code REQUIRES_NEW} means; null if the service has not chosen
  * @param signatures signs the context of outgoing calls
  * @param undoneCalls handles a success whose work the callee has undone
+ * @param logContext puts the transaction's id into the logging context
  */
 public record ScopePolicy(
         boolean strict,
@@ -19,7 +20,8 @@ public record ScopePolicy(
         boolean singleTransaction,
         RequiresNew.@Nullable Mode requiresNew,
         Signatures signatures,
-        UndoneCalls undoneCalls) {
+        UndoneCalls undoneCalls,
+        LogContext logContext) {
 
     public static final ScopePolicy DEFAULT = new ScopePolicy(false, false);
 
@@ -31,6 +33,17 @@ public record ScopePolicy(
     /** Creates the settings of a service without {@code concordat.participant.requires-new}. */
     public ScopePolicy(boolean strict, boolean joinsSubscriptions, boolean singleTransaction) {
         this(strict, joinsSubscriptions, singleTransaction, null, Signatures.NONE, new UndoneCalls(false));
+    }
+
+    /** Creates the settings of a service without {@code concordat.mdc-key}. */
+    public ScopePolicy(
+            boolean strict,
+            boolean joinsSubscriptions,
+            boolean singleTransaction,
+            RequiresNew.@Nullable Mode requiresNew,
+            Signatures signatures,
+            UndoneCalls undoneCalls) {
+        this(strict, joinsSubscriptions, singleTransaction, requiresNew, signatures, undoneCalls, LogContext.DEFAULT);
     }
 
     /** Returns the default settings with these signatures. */

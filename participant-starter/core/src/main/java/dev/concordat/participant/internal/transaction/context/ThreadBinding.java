@@ -25,6 +25,7 @@ public final class ThreadBinding implements BranchScope.Binding {
     private final @Nullable ThreadOrigin previousOrigin;
     private final @Nullable CapturedContext task;
     private final boolean insideScope;
+    private final LogContext logs;
 
     /** Null on a thread without any scope, whose logging context is left alone. */
     private BranchScope.@Nullable Binding logContext;
@@ -43,6 +44,10 @@ public final class ThreadBinding implements BranchScope.Binding {
         this.previousOrigin = previousOrigin;
         this.task = task;
         this.insideScope = scope != null || (previous != null && previous.insideScope);
+        // A binding without an id hides that of the enclosing scope.
+        this.logs = previous != null && previous.insideScope && (scope == null || scope.isReadOnly())
+                ? previous.logs
+                : scope == null ? LogContext.DEFAULT : scope.policy().logContext();
     }
 
     /** Whether the thread is bound to a scope, or explicitly to none. */
@@ -179,7 +184,7 @@ public final class ThreadBinding implements BranchScope.Binding {
 
     private ThreadBinding bind(@Nullable ThreadOrigin origin) {
         set(this, origin);
-        logContext = insideScope ? LogContext.bind(scope) : null;
+        logContext = insideScope ? logs.bind(scope) : null;
         return this;
     }
 

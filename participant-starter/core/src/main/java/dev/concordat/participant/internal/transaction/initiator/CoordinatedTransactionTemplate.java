@@ -12,7 +12,6 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.LogContext;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
@@ -180,7 +179,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             BranchScope scope = chosen == null ? scope() : chosen;
             configure(scope);
             // The scope itself is bound only during the work, but the lines of its completion belong to it too.
-            try (BranchScope.Binding logged = LogContext.bind(scope)) {
+            try (BranchScope.Binding logged = scope.policy().logContext().bind(scope)) {
                 return scope.completion().run(() -> run(scope, rules, work));
             }
         }

@@ -17,6 +17,7 @@ import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.net.URI;
 import java.time.Duration;
@@ -88,8 +89,6 @@ class ExplainedAbortsTest {
 
     @Test
     void loggingContextFollowsNestedAndSuspendedTransactions() {
-        MDC.put(KEY, "earlier");
-
         template.execute(CHECKOUT, outer -> {
             String id = scope().transaction().value();
             assertThat(loggedId()).isEqualTo(id);
@@ -113,7 +112,35 @@ class ExplainedAbortsTest {
             return assertThat(loggedId()).isEqualTo(id);
         });
 
-        assertThat(loggedId()).isEqualTo("earlier");
+        assertThat(loggedId()).isNull();
+    }
+
+    @Test
+    void applicationsOwnValueStaysInTheLoggingContext() {
+        String own = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]).value();
+
+        template.execute(CHECKOUT, transaction -> {
+            MDC.put(KEY, own);
+            return true;
+        });
+        template.execute(CHECKOUT, transaction -> {
+            assertThat(loggedId()).isEqualTo(own);
+            return template.execute(CHECKOUT.withPropagation(Propagation.NOT_SUPPORTED), none -> assertThat(loggedId())
+                    .isEqualTo(own));
+        });
+
+        assertThat(loggedId()).isEqualTo(own);
+    }
+
+    @Test
+    void idThatADecoratorHasCopiedIsReplaced() {
+        String copied = template.execute(CHECKOUT, transaction -> String.valueOf(loggedId()));
+        MDC.put(KEY, copied);
+
+        template.execute(CHECKOUT, transaction -> assertThat(loggedId())
+                .isEqualTo(scope().transaction().value()));
+
+        assertThat(loggedId()).isEqualTo(copied);
     }
 
     @Test
