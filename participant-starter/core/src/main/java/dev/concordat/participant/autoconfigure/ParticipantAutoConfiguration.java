@@ -76,7 +76,9 @@ class ParticipantAutoConfiguration {
                                 callbacks::getObject,
                                 outsideWrites::getObject,
                                 IndependentPackagesProperties.read(environment))
-                        .declareSettings(session.sessionSettings(), session.resetSettingsBetweenCalls()),
+                        .declareSettings(session.sessionSettings(), session.resetSettingsBetweenCalls())
+                        .allowUndeclaredSettings(
+                                session.undeclaredSessionSettings() == SessionSettingsProperties.Mode.ALLOW),
                 enlistmentStatus);
     }
 

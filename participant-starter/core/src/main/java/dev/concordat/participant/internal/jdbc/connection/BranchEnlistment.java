@@ -37,6 +37,7 @@ public final class BranchEnlistment {
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
     private boolean resetsBetweenCalls;
+    private boolean allowsUndeclaredSettings;
     private volatile boolean schemaPrecedesScope;
 
     /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
@@ -61,6 +62,7 @@ public final class BranchEnlistment {
         copy.beginsHeld = false;
         copy.declaredSettings = declaredSettings;
         copy.resetsBetweenCalls = resetsBetweenCalls;
+        copy.allowsUndeclaredSettings = allowsUndeclaredSettings;
         return copy;
     }
 
@@ -69,6 +71,17 @@ public final class BranchEnlistment {
         this.resetsBetweenCalls = resetsBetweenCalls;
         declaredSettings = Set.copyOf(names);
         return this;
+    }
+
+    /** Records whether the application has {@code undeclared-session-settings=allow}, and returns this. Must precede the first DataSource. */
+    public BranchEnlistment allowUndeclaredSettings(boolean allowed) {
+        allowsUndeclaredSettings = allowed;
+        return this;
+    }
+
+    /** Whether the application has stated that no aspect on a DataSource chooses a tenant. */
+    boolean aspectsSetNothing() {
+        return allowsUndeclaredSettings && declaredSettings.isEmpty();
     }
 
     boolean resetsBetweenCalls() {

@@ -51,7 +51,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         PoolInternals.requireSupportedVersions();
         this.plainPool = PoolInternals.isPlainPool(target);
         this.advised = PoolInternals.isAdvised(target);
-        this.directPool = PoolInternals.isDirectPool(target) ? new DirectPool() : null;
+        this.directPool = PoolInternals.isDirectPool(target, enlistment.aspectsSetNothing()) ? new DirectPool() : null;
     }
 
     @Override

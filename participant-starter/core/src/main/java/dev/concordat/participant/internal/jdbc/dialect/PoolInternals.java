@@ -68,9 +68,14 @@ public final class PoolInternals {
         return TransparentProxy.implementationOf(dataSource) != ClassUtils.getUserClass(dataSource);
     }
 
-    /** Whether it is a plain pool whose connections are all alike. A proxy may choose a tenant, or hide a router. */
-    public static boolean isDirectPool(DataSource dataSource) {
-        return isPlainPool(dataSource) && !isAdvised(dataSource) && !isImplementedIn(MAY_ROUTE, dataSource);
+    /**
+     * Whether it is a plain pool whose connections are all alike. A logging proxy may hide a router, and an aspect may choose a
+     * tenant, unless {@code aspectsSetNothing}.
+     */
+    public static boolean isDirectPool(DataSource dataSource, boolean aspectsSetNothing) {
+        return isPlainPool(dataSource)
+                && (aspectsSetNothing || !isAdvised(dataSource))
+                && !isImplementedIn(MAY_ROUTE, dataSource);
     }
 
     /** Whether Spring or pgjdbc implements {@code getConnection()}. */
