@@ -144,6 +144,8 @@ class ConversationIT {
         order("commit");
 
         await().untilAsserted(() -> assertThat(received).hasSize(2));
+        assertThat(bank.bean(CommitListener.class).requests())
+                .containsEntry("b", "127.0.0.1:" + bank.port() + "/write/b");
     }
 
     @Test

@@ -231,6 +231,8 @@ class ParticipantIT {
 
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(received).containsExactly("a"));
+        assertThat(bank.bean(CommitListener.class).requests())
+                .containsEntry("a", "127.0.0.1:" + bank.port() + "/write/a");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.contextpropagation.ContextPropagation;
+import dev.concordat.participant.internal.adapter.servlet.RequestThreadLocals;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.listeners.AwaitedOutcomes;
 import dev.concordat.participant.internal.feature.listeners.ListenerFactory;
@@ -11,6 +12,7 @@ import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
+import dev.concordat.participant.internal.transaction.context.RegisteredThreadLocals;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,6 +22,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Configures the listeners and callbacks that run after the outcome, which need no database. */
@@ -30,7 +33,17 @@ class ListenersConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ListenerFactory concordatListenerFactory(ListableBeanFactory beans) {
-        return new ListenerFactory(beans, ContextPropagation.threadLocals(beans));
+        return new ListenerFactory(beans, threadLocals(beans));
+    }
+
+    /** Returns the thread locals that listeners and synchronizations get from their publisher. */
+    static RegisteredThreadLocals threadLocals(BeanFactory beans) {
+        RegisteredThreadLocals registered = ContextPropagation.threadLocals(beans);
+        ClassLoader loader = ListenersConfiguration.class.getClassLoader();
+        return ClassUtils.isPresent("jakarta.servlet.http.HttpServletRequest", loader)
+                        && ClassUtils.isPresent("org.springframework.web.context.request.RequestContextHolder", loader)
+                ? new RequestThreadLocals(registered)
+                : registered;
     }
 
     @Bean
@@ -62,6 +75,6 @@ class ListenersConfiguration {
 
     @Bean
     ListenerFeature concordatListenerFeature(AwaitedOutcomes outcomes, BeanFactory beans, Clusters clusters) {
-        return new ListenerFeature(outcomes, ContextPropagation.threadLocals(beans), clusters);
+        return new ListenerFeature(outcomes, threadLocals(beans), clusters);
     }
 }

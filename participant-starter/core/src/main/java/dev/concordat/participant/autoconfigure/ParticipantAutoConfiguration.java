@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.adapter.contextpropagation.ContextPropagation;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
@@ -107,7 +106,7 @@ class ParticipantAutoConfiguration {
     DeferredCallbacks concordatDeferredCallbacks(
             CallbackThreads threads, CallbackProperties properties, BeanFactory beans) {
         return new DeferredCallbacks(
-                threads, ContextPropagation.threadLocals(beans), properties.kept(), System::nanoTime);
+                threads, ListenersConfiguration.threadLocals(beans), properties.kept(), System::nanoTime);
     }
 
     /**
