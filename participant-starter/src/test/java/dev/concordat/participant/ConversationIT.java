@@ -641,7 +641,8 @@ class ConversationIT {
             HttpResponse<String> later = withHolders(other, "/read", "2", "bank/" + instance);
 
             assertThat(later.headers().firstValue("Concordat-Abort").orElseThrow())
-                    .contains("held-twice");
+                    .contains("held-twice", "a proxy or load balancer repeated")
+                    .doesNotContain("concurrent");
             order("abort");
             orderAt(other, "abort", "1");
             assertThat(sessions()).isEmpty();

@@ -11,10 +11,12 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.guard.Guards;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the work that this service has already held or prepared for a transaction, and refuses or logs new work that could not
@@ -100,19 +102,26 @@ final class UndecidedWork {
         return Guards.refuse(scope.transaction(), detail);
     }
 
-    /** Concurrent first calls can make two instances hold the transaction. A later call would see the writes of only one. */
+    /** Concurrent first calls or a repeated one can make two instances hold the transaction. A later call would see the writes of only one. */
     void refuseIfHeldTwice(BranchScope scope, Location.Found location) {
         if (scope.rules().joinsEveryStatement()
                 && scope.enlistments().isEmpty()
                 && isHeld(scope)
                 && !isListedAsOnlyHolder(scope, location.database())
                 && location.isHeldElsewhere(scope.transaction())) {
-            String detail = "concurrent calls began the transaction on two instances of "
-                    + settings.get().owner().participant()
-                    + ", so later work cannot see all its writes. Let one call to that service return before the"
-                    + " concurrent ones start";
-            throw heldTwice(scope, detail);
+            throw heldTwice(scope, explainTwoHolders(scope.holders().list(true)));
         }
+    }
+
+    /** A caller without calls in flight knows every holder, except one whose response a proxy has discarded. */
+    private String explainTwoHolders(@Nullable HolderList callers) {
+        ParticipantName self = settings.get().owner().participant();
+        String problem =
+                " began the transaction on two instances of " + self + ", so later work cannot see all its writes. ";
+        return callers != null && callers.serial() && callers.instancesOf(self).size() < 2
+                ? "a call that a proxy or load balancer repeated" + problem + "Turn off its retries of calls that write"
+                : "concurrent calls" + problem + "Let one call to that service return before the concurrent ones"
+                        + " start. A call that a proxy or load balancer repeats has the same effect";
     }
 
     private boolean isListedAsOnlyHolder(BranchScope scope, ParticipatingDatabase database) {
