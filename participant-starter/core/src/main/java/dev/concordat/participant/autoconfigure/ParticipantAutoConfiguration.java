@@ -174,6 +174,7 @@ class ParticipantAutoConfiguration {
                         properties.participant().maxSilence(),
                         XaNameProperties.isSet(environment)));
         dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
+        dataSources.setFencePostponement(start::shouldPostponeFence);
         dataSources.setSourceCheck(new SessionSettingsCheck(SessionSettingsProperties.read(environment))::check);
         return dataSources;
     }

@@ -75,7 +75,11 @@ class OutboxAutoConfiguration {
                         ? List.of()
                         : databases.entries().stream()
                                 .filter(member -> !member.database().isStandby())
-                                .map(member -> member.database().phaseTwo())
+                                .map(member -> {
+                                    // The outbox's own table ends the schema's emptiness anyway.
+                                    member.database().ensureFence();
+                                    return member.database().phaseTwo();
+                                })
                                 .toList(),
                 hook.getIfAvailable(() -> RelayHook.NONE)
                         .owner(identity.participant().value()),

@@ -88,6 +88,10 @@ final class MySqlService implements AutoCloseable {
                 .executeWithoutResult(status -> new JdbcTemplate(dataSource(name)).execute(sql));
     }
 
+    <T> T bean(Class<T> type) {
+        return context.getBean(type);
+    }
+
     Databases databases() {
         return context.getBean(Databases.class);
     }

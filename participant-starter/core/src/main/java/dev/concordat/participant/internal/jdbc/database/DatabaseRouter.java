@@ -52,6 +52,13 @@ final class DatabaseRouter implements DefaultResource {
         return tagged.isEmpty() ? databaseTopology.participating() : tagged;
     }
 
+    /** Returns the candidates for an order, whose evidence is in their fence tables. */
+    private List<ParticipatingDatabase> withFences(BranchKey key) {
+        List<ParticipatingDatabase> candidates = candidates(key);
+        candidates.forEach(ParticipatingDatabase::ensureFence);
+        return candidates;
+    }
+
     private List<ParticipatingDatabase> tagged(BranchKey key) {
         String tag = tagOf(key);
         return tag == null ? List.of() : databaseTopology.withTag(tag);
@@ -65,17 +72,17 @@ final class DatabaseRouter implements DefaultResource {
 
     @Override
     public VoteOutcome vote(BranchKey key) {
-        return new BranchSearch(candidates(key), key).vote(mayBeInPendingDataSource(key));
+        return new BranchSearch(withFences(key), key).vote(mayBeInPendingDataSource(key));
     }
 
     @Override
     public RollbackOutcome rollback(BranchKey key) {
-        return new BranchSearch(candidates(key), key).rollback();
+        return new BranchSearch(withFences(key), key).rollback();
     }
 
     @Override
     public CommitOutcome commit(BranchKey key) {
-        List<ParticipatingDatabase> candidates = candidates(key);
+        List<ParticipatingDatabase> candidates = withFences(key);
         List<Object> before = candidates.size() == 1 ? List.of() : Databases.identityKeys(candidates);
         CommitOutcome outcome = new BranchSearch(candidates, key).commit(mayBeInPendingDataSource(key));
         if (outcome.result() != CommitResult.HAZARD) {

@@ -171,6 +171,11 @@ public final class Databases {
         if (database == null) {
             return new Location.NotFound(explainNotFound(metadata), isStale(metadata));
         }
+        if (database.isFencePostponed()) {
+            database.ensureFence();
+            // A database may get its lasting id together with the fence table.
+            return locate(connection);
+        }
         return new Location.Found(
                 database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata, false);
     }

@@ -47,6 +47,8 @@ public final class ParticipatingDatabase {
     private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime(), false);
     private volatile boolean wasPrimary;
     private volatile boolean draining;
+    private final Object fenceLock = new Object();
+    private volatile @Nullable Runnable fenceCreation;
 
     /** The result of the last scan: whether this participant may have prepared branches, and all gids on the server. */
     private record ScanResult(boolean mayHaveBranches, Set<String> gids, long nanos, boolean failed) {}
@@ -123,6 +125,28 @@ public final class ParticipatingDatabase {
                     current.name() + " on server " + current.database().server());
         }
         return previous != null && !previous.hasSameDatabaseAndRoles(current);
+    }
+
+    /** Leaves the creation of the fence table to the first {@link #ensureFence}. */
+    public void postponeFence(Runnable creation) {
+        fenceCreation = creation;
+    }
+
+    public boolean isFencePostponed() {
+        return fenceCreation != null;
+    }
+
+    /** Creates the fence table if that was postponed. Must precede each use of the table. */
+    public void ensureFence() {
+        if (isFencePostponed()) {
+            synchronized (fenceLock) {
+                Runnable creation = fenceCreation;
+                if (creation != null) {
+                    creation.run();
+                    fenceCreation = null;
+                }
+            }
+        }
     }
 
     /** Returns the name of the DataSource bean. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -137,6 +138,11 @@ public final class DataSourceRegistry implements DisposableBean {
         sourceCheck = check;
     }
 
+    /** Sets the condition under which a database gets its fence table only when the table is needed. */
+    public synchronized void setFencePostponement(Predicate<ParticipatingDatabase> condition) {
+        startup.setFencePostponement(condition);
+    }
+
     private void scheduleCheck(String name, DataSource source) {
         if (verified) {
             sourceCheck.accept(name, source);
@@ -209,6 +215,7 @@ public final class DataSourceRegistry implements DisposableBean {
         for (DatabaseEntry entry : entries.all()) {
             if (entry.source().equals(source) && !verifiedEarly.contains(entry)) {
                 startup.verify(entry);
+                entry.database().ensureFence();
                 verifiedEarly.add(entry);
             }
         }
@@ -272,6 +279,7 @@ public final class DataSourceRegistry implements DisposableBean {
             optional.retireClosed(duplicate ->
                     addDatabase(duplicate.source(), duplicate.connections().applicationDataSource(), null));
             startup.initializePending();
+            startup.verifyMigrated();
         }
         retireFormerLogins();
         monitor.checkParticipating();

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,8 @@ final class DatabaseEntryStartup {
 
     private final ReadOnlyAccounts accounts = new ReadOnlyAccounts();
     private final Set<DatabaseEntry> classified = new HashSet<>();
+    private final Set<DatabaseEntry> awaitingMigrations = new HashSet<>();
+    private Predicate<ParticipatingDatabase> postponesFence = database -> false;
 
     DatabaseEntryStartup(
             DatabaseEntries entries,
@@ -50,6 +53,10 @@ final class DatabaseEntryStartup {
         this.start = start;
         this.complete = complete;
         this.paddedXaNames = paddedXaNames;
+    }
+
+    void setFencePostponement(Predicate<ParticipatingDatabase> condition) {
+        postponesFence = condition;
     }
 
     /**
@@ -166,18 +173,52 @@ final class DatabaseEntryStartup {
             return;
         }
         try {
-            complete.accept(entry.database());
-            if (entry.database()
-                    .metadata()
-                    .filter(metadata -> !metadata.database().hasStableTag())
-                    .isPresent()) {
-                // A database may get its lasting id together with the fence table.
-                entry.database().refresh();
+            ParticipatingDatabase database = entry.database();
+            boolean postponed = postponesFence.test(database);
+            if (postponed) {
+                LOG.info(
+                        "The schema is empty, so the table concordat_fence is created after its migrations, or for the"
+                                + " first global transaction, dataSource={}",
+                        entry.source());
+                database.postponeFence(() -> completeSchema(database));
+                awaitingMigrations.add(entry);
+            } else if (awaitingMigrations.remove(entry)) {
+                database.ensureFence();
+            } else {
+                completeSchema(database);
             }
+            entry.checker().setExpectsFence(!postponed);
             entry.checker().checkAtStartup(entry.source());
-            runTrial(entry);
+            if (!postponed) {
+                runTrial(entry);
+            }
         } catch (UnfitDatabaseException e) {
             onFailedCheck(entry, e);
+        }
+    }
+
+    private void completeSchema(ParticipatingDatabase database) {
+        complete.accept(database);
+        if (database.metadata()
+                .filter(metadata -> !metadata.database().hasStableTag())
+                .isPresent()) {
+            // A database may get its lasting id together with the fence table.
+            database.refresh();
+        }
+    }
+
+    /** Verifies the databases whose schema is no longer empty. */
+    void verifyMigrated() {
+        awaitingMigrations.removeIf(entry -> !entries.contains(entry));
+        for (DatabaseEntry entry : List.copyOf(awaitingMigrations)) {
+            try {
+                if (!entry.database().hasFailedScan() && !postponesFence.test(entry.database())) {
+                    verify(entry);
+                }
+            } catch (UnfitDatabaseException e) {
+                entry.checker().setExpectsFence(true);
+                LOG.error("A migrated database cannot participate in global transactions, problem={}", e.getMessage());
+            }
         }
     }
 

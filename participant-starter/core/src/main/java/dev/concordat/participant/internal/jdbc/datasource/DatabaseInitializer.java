@@ -90,6 +90,22 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
     }
 
     /**
+     * Whether the fence table should not be created yet. An empty schema may be waiting for a separate migration job, which
+     * the table would make fail, or skip its first script.
+     */
+    public boolean shouldPostponeFence(ParticipatingDatabase database) {
+        try {
+            return settings.get().createsFence()
+                    && new DialectPart<>(database.phaseTwo(), Dialect::fence)
+                            .getOrCreate()
+                            .isSchemaEmpty();
+        } catch (SQLException | DataAccessException e) {
+            LOG.debug("Could not check whether a schema is empty, dataSource={}", database.source(), e);
+            return database.isFencePostponed();
+        }
+    }
+
+    /**
      * Creates the fence table, if the starter is configured to. This must follow the application's own migrations,
      * because Flyway rejects a non-empty schema without a history table.
      *

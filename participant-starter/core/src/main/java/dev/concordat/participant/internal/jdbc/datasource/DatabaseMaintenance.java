@@ -65,6 +65,7 @@ public final class DatabaseMaintenance implements SmartLifecycle, PurgeSource {
     private void purge(BiFunction<ParticipatingDatabase, Cluster, List<Purge<?>>> create) {
         List<ParticipatingDatabase> databases = dataSources.entries().stream()
                 .map(DatabaseEntry::database)
+                .filter(database -> !database.isFencePostponed())
                 .filter(database -> database.metadata()
                         .filter(metadata -> !metadata.standby())
                         .isPresent())

@@ -108,6 +108,7 @@ public final class JdbcHolderLocator implements HolderLocator {
         DataAccessException failure = null;
         for (ParticipatingDatabase database : databases) {
             try {
+                database.ensureFence();
                 Optional<String> sessionMark = database.resource().findRemoteHolder(transaction);
                 if (sessionMark.isPresent()) {
                     return Optional.of(holder(sessionMark.get()));

@@ -27,6 +27,7 @@ public final class DatabaseChecker {
     private final DialectPart<DatabaseChecks> checks;
     private final BooleanSupplier needsPreparedTransactions;
     private volatile @Nullable DatabaseStatus lastStatus;
+    private volatile boolean expectsFence = true;
 
     /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparedTransactions}. */
     public DatabaseChecker(
@@ -40,12 +41,25 @@ public final class DatabaseChecker {
 
     /** Queries the database and stores the result for {@link #lastStatus}. */
     public DatabaseStatus check() {
+        // Read first, because the table may be created during the query.
+        boolean expected = expectsFence;
         DatabaseStatus status = checks.get().check(owner, paddedXaNames);
         if (status.slots() == 0 && !needsPreparedTransactions.getAsBoolean()) {
             status = checks.get().withoutPrepareFindings(status);
         }
+        if (!expected) {
+            List<Diagnosis> findings = status.findings().stream()
+                    .filter(finding -> !finding.problem().startsWith(FenceTable.MISSING))
+                    .toList();
+            status = new DatabaseStatus(status.slots(), status.prepared(), findings, status.oldestSeconds());
+        }
         lastStatus = status;
         return status;
+    }
+
+    /** Sets whether a missing fence table is a finding. */
+    public void setExpectsFence(boolean expected) {
+        expectsFence = expected;
     }
 
     /** Returns the result of the last check; null before the first. */

@@ -25,6 +25,9 @@ public interface FenceStore {
      */
     boolean create() throws SQLException;
 
+    /** Whether the schema in which {@link #create} would create the table has no table or view yet. */
+    boolean isSchemaEmpty() throws SQLException;
+
     /** Logs a warning if replication would fail at the first fence row. */
     default void warnOfPublications() {}
 

@@ -20,8 +20,17 @@ public record FenceTable(String name) {
     /** Name of the table, without its schema. */
     public static final String NAME = "concordat_fence";
 
+    /** The beginning of each dialect's finding that the table does not exist. */
+    public static final String MISSING = "the table " + NAME + " is missing";
+
     /** The Flyway location that applications configure; see {@link Dialect#flywayLocation}. */
     public static final String FLYWAY_LOCATION = "classpath:db/participant-flyway";
+
+    /** Explains that a running service lacks the table. It is not created again, because its rows were evidence. */
+    public static String explainAbsence(String scripts) {
+        return "the table " + NAME + " does not exist. If it was dropped, as by Flyway's clean, restart this service."
+                + " If you create the starter's tables yourself, first run the script in " + scripts + " of its jar";
+    }
 
     /** Returns the insert of the work row, which violates the key if a tombstone or another work row exists. */
     public String insertWork(Gid.Owner owner, BranchKey key) {

@@ -130,7 +130,7 @@ final class MySqlChecks implements DatabaseChecks {
 
     private Diagnosis missingFence() {
         return new Diagnosis(
-                "the table " + FenceTable.NAME + " is missing or cannot be read, or " + MySqlDatabase.IDENTITY + " is",
+                FenceTable.MISSING + " or cannot be read, or " + MySqlDatabase.IDENTITY + " is",
                 "Set concordat.participant.initialize-schema=always, or create the tables in your own migrations with "
                         + FenceTable.FLYWAY_LOCATION
                         + " (Flyway) or db/participant-liquibase/concordat-fence.xml (Liquibase). If they exist, run: "

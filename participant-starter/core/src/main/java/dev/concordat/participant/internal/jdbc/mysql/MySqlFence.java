@@ -4,9 +4,11 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,6 +38,16 @@ final class MySqlFence implements FenceStore {
     public boolean create() throws SQLException {
         try (Connection connection = database.dataSource().getConnection()) {
             return MySqlFenceSchema.ensure(connection);
+        }
+    }
+
+    @Override
+    public boolean isSchemaEmpty() throws SQLException {
+        try (Connection connection = database.dataSource().getConnection()) {
+            return !Sql.query(
+                    connection,
+                    "select 1 from information_schema.tables where table_schema = database() limit 1",
+                    ResultSet::next);
         }
     }
 

@@ -29,6 +29,8 @@ final class MySqlRefusals {
             "a stored procedure has run ROLLBACK, which has no effect in an XA transaction. Let the procedure use"
                     + " SAVEPOINT and ROLLBACK TO SAVEPOINT instead of START TRANSACTION, COMMIT and ROLLBACK";
 
+    private static final String NO_FENCE = FenceTable.explainAbsence("db/participant-mysql");
+
     private MySqlRefusals() {}
 
     static BranchRefusedException ignoredRollback(BranchKey key, String procedures) {
@@ -78,6 +80,7 @@ final class MySqlRefusals {
                 switch (MySqlErrors.of(e)) {
                     case MySqlErrors.XA_DUPLICATE ->
                         "another execution of this call has the same branch on this database server";
+                    case MySqlErrors.NO_TABLE -> NO_FENCE;
                     case MySqlErrors.XA_OUTSIDE, MySqlErrors.IN_TRANSACTION ->
                         "its connection has a local transaction or table locks from before, and XA START must come first. Begin the global"
                                 + " transaction before the local one, and with auto-commit off end earlier reads by commit or rollback";
@@ -116,9 +119,7 @@ final class MySqlRefusals {
                     case MySqlErrors.SIGNAL ->
                         "it has written a non-transactional table (MyISAM, Aria, MEMORY), and that write stays although the branch is rolled back. "
                                 + INNODB;
-                    case MySqlErrors.NO_TABLE ->
-                        "the table " + FenceTable.NAME + " does not exist. Run the script in db/participant-mysql of"
-                                + " the starter's jar, or set concordat.participant.initialize-schema=always";
+                    case MySqlErrors.NO_TABLE -> NO_FENCE;
                     case MySqlErrors.TABLE_DENIED ->
                         "this user may not write to the fence table: GRANT SELECT, INSERT, DELETE ON " + FenceTable.NAME
                                 + " to it";

@@ -17,6 +17,16 @@ final class FenceLocation implements Supplier<FenceTable> {
     private final JdbcOperations jdbc;
     private final CachedLookup<FenceTable> cache = new CachedLookup<>(this::find);
 
+    /** Thrown if no schema on the search path has the table. */
+    static final class NotFoundException extends IllegalStateException {
+
+        private static final long serialVersionUID = 1L;
+
+        private NotFoundException() {
+            super("On the search path of the role that finishes branches, " + PostgresRefusals.NO_FENCE);
+        }
+    }
+
     /** The connections of {@code phaseTwo} must never be bound to a branch. */
     FenceLocation(DataSource phaseTwo) {
         this.jdbc = IndependentJdbc.of(phaseTwo);
@@ -25,7 +35,7 @@ final class FenceLocation implements Supplier<FenceTable> {
     /**
      * Returns the table, qualified by its schema.
      *
-     * @throws IllegalStateException if the table does not exist
+     * @throws NotFoundException if the table does not exist
      */
     @Override
     public FenceTable get() {
@@ -35,10 +45,7 @@ final class FenceLocation implements Supplier<FenceTable> {
     private FenceTable find() {
         List<String> schemas = jdbc.query(SCHEMA, (row, number) -> row.getString(1));
         if (schemas.isEmpty()) {
-            throw new IllegalStateException("The table " + FenceTable.NAME
-                    + " does not exist, or is not on the search path of the role that"
-                    + " finishes branches. Run the script in db/participant of the starter's"
-                    + " jar, or set concordat.participant.initialize-schema=always");
+            throw new NotFoundException();
         }
         return inSchema(schemas.get(0));
     }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -125,7 +126,7 @@ final class PostgresChecks implements DatabaseChecks {
         }
         if (!hasFence) {
             findings.add(new Diagnosis(
-                    "the table concordat_fence is missing",
+                    FenceTable.MISSING,
                     "Set concordat.participant.initialize-schema=always, or create the table"
                             + " in your own migrations with classpath:db/participant-flyway (Flyway) or"
                             + " db/participant-liquibase/concordat-fence.xml (Liquibase)."));

@@ -46,6 +46,11 @@ final class PostgresFence implements FenceStore {
     }
 
     @Override
+    public boolean isSchemaEmpty() throws SQLException {
+        return schema.isEmpty();
+    }
+
+    @Override
     public void warnOfPublications() {
         schema.warnOfPublications();
     }

@@ -34,6 +34,17 @@ final class PostgresFenceSchema {
              order by p.pubname
             """;
 
+    /** Flyway ignores the objects of extensions. A role that cannot create the table must learn that at startup. */
+    private static final String EMPTY = """
+            select pg_catalog.has_schema_privilege(current_schema(), 'create')
+               and pg_catalog.to_regclass('concordat_fence') is null
+               and not exists (
+                 select from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace
+                 where n.nspname = current_schema() and c.relkind in ('r', 'p', 'v', 'm', 'f', 'S')
+                   and not exists (select from pg_catalog.pg_depend d
+                                   where d.classid = c.tableoid and d.objid = c.oid and d.deptype = 'e'))
+            """;
+
     /** The location of the SQL script in the migrations jar. */
     static final String SCRIPT = "db/participant/V1__concordat_fence.sql";
 
@@ -56,6 +67,12 @@ final class PostgresFenceSchema {
     /** Returns the statements that create the table. */
     static String sql() {
         return Sql.script(SCRIPT);
+    }
+
+    boolean isEmpty() throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            return Sql.query(connection, EMPTY, row -> row.next() && row.getBoolean(1));
+        }
     }
 
     /**

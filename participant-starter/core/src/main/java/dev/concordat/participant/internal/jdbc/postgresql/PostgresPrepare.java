@@ -39,7 +39,7 @@ final class PostgresPrepare {
             context.prepare(
                     gid,
                     () -> executeWatched(
-                            statement, PrepareBatch.sql(gid, lockTimeoutSql, fence.get(), roleResetSql()), wait));
+                            statement, PrepareBatch.sql(gid, lockTimeoutSql, fenceTable(), roleResetSql()), wait));
             if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !context.isPrepared(gid)) {
                 throw PostgresRefusals.notReplicated(start.key());
             }
@@ -49,7 +49,7 @@ final class PostgresPrepare {
     /** Commits with the fence row, in one round trip. The batch has parameters, so the server parses it once per session. */
     void commitOnePhase(Connection connection, BranchKey fenceKey, String lockTimeoutSql) throws SQLException {
         String sql = PrepareBatch.preamble(
-                        lockTimeoutSql, roleResetSql(), fence.get().parameterizedInsertWork()) + "; commit";
+                        lockTimeoutSql, roleResetSql(), fenceTable().parameterizedInsertWork()) + "; commit";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             FenceTable.bind(statement, start.owner(), fenceKey);
             statement.execute();
@@ -57,6 +57,14 @@ final class PostgresPrepare {
                 throw new SQLException(
                         "The wait for the synchronous standby may have been canceled", PostgresStates.QUERY_CANCELED);
             }
+        }
+    }
+
+    private FenceTable fenceTable() {
+        try {
+            return fence.get();
+        } catch (FenceLocation.NotFoundException e) {
+            throw PostgresRefusals.noFence(start.key(), e);
         }
     }
 

@@ -12,7 +12,13 @@ import java.sql.SQLException;
 /** Explains what PostgreSQL cannot prepare, each with a remedy. */
 final class PostgresRefusals {
 
+    static final String NO_FENCE = FenceTable.explainAbsence("db/participant");
+
     private PostgresRefusals() {}
+
+    static BranchRefusedException noFence(BranchKey key, Exception cause) {
+        return Guards.refuse(key.transaction(), "branch " + key.branch() + " cannot be prepared: " + NO_FENCE, cause);
+    }
 
     static BranchRefusedException autoCommitNotify(TransactionId transaction) {
         return Guards.refuse(
@@ -56,12 +62,7 @@ final class PostgresRefusals {
                                 : "this connection cannot switch to the role that finishes branches, so its"
                                         + " prepared transaction could not be finished. Connect both as the same role,"
                                         + " or GRANT the role of phase two to the role of this connection";
-                    case PostgresStates.UNDEFINED_TABLE ->
-                        aboutFence
-                                ? "the table " + FenceTable.NAME
-                                        + " does not exist. Run the script in db/participant of the starter's"
-                                        + " jar, or set concordat.participant.initialize-schema=always"
-                                : null;
+                    case PostgresStates.UNDEFINED_TABLE -> aboutFence ? NO_FENCE : null;
                     case SqlStates.READ_ONLY_TRANSACTION ->
                         "the local transaction is read-only but has written"
                                 + " (which temporary tables allow); remove readOnly";

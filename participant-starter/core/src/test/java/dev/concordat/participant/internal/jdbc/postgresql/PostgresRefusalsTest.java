@@ -29,7 +29,7 @@ class PostgresRefusalsTest {
         "42710, transaction identifier is already in use, another execution of this call",
         "42501, permission denied for table concordat_fence, 'GRANT SELECT, INSERT ON concordat_fence'",
         "42501, permission denied to set role, GRANT the role of phase two",
-        "42P01, relation concordat_fence does not exist, Run the script in db/participant",
+        "42P01, relation concordat_fence does not exist, restart this service",
         "23505, duplicate key in concordat_fence, this work came too late",
         "25006, cannot execute INSERT in a read-only transaction, remove readOnly",
     })
