@@ -60,7 +60,11 @@ record Comparison(Program program, Server server, Server.Result outside, Server.
         }
         int end = program.steps().size();
         compare(found, end, "status", result -> result.response().status());
-        compare(found, end, "failed send", Server.Result::failedSend);
+        compare(found, end, "failed send", result -> result.aftermath().failedSend());
+        String work = inside.response().status() < 400 ? "KEPT" : "UNDONE";
+        if (!inside.aftermath().work().equals(work)) {
+            found.add(new Mismatch(end, "work", work, inside.aftermath().work()));
+        }
         compare(found, end, "intact", result -> result.response().intact());
         compare(found, end, "body", result -> result.response().body());
         Set<String> names = new TreeSet<>(outside.response().headers().keySet());

@@ -24,6 +24,14 @@ enum Container {
         return this == JETTY_12_0 || this == JETTY_12_1;
     }
 
+    /** Returns the size of the body above which the container commits a response. */
+    int bufferSize() {
+        if (this == UNDERTOW) {
+            return (16 << 10) - 20;
+        }
+        return isJetty() ? 32 << 10 : 8 << 10;
+    }
+
     String factoryClass() {
         return "org.springframework.boot." + factory;
     }

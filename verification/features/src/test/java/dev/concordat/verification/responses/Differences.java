@@ -14,7 +14,12 @@ final class Differences {
     static final String PAGE = "docs/reference/servlet-responses.md";
 
     /** {@code statement} is the beginning of a row on the {@link #PAGE}. */
-    record Difference(String statement, BiPredicate<Comparison, Mismatch> explains) {}
+    record Difference(String statement, BiPredicate<Comparison, Mismatch> applies) {
+
+        boolean explains(Comparison run, Mismatch mismatch) {
+            return applies.test(run, mismatch) && isAsDocumented(run, mismatch);
+        }
+    }
 
     static final List<Difference> ALL = List.of(
             new Difference("The starter adds headers", Differences::isAddedHeader),
@@ -28,19 +33,38 @@ final class Differences {
             new Difference("A complete response is committed immediately", Differences::isLateCommit),
             new Difference("The charset is that of the text that is sent", Differences::isCharsetOfText),
             new Difference("On Undertow, `reset()`", Differences::isAfterPartialReset),
+            new Difference("On Jetty, a declared length without a body", Differences::isKeptDespiteMissingBody),
             new Difference("On Jetty, an emoji", Differences::isUnmappableEmoji));
 
     private Differences() {}
 
     static List<Mismatch> unexplained(Comparison run) {
         return run.mismatches().stream()
-                .filter(mismatch ->
-                        ALL.stream().noneMatch(each -> each.explains().test(run, mismatch)))
+                .filter(mismatch -> ALL.stream().noneMatch(each -> each.explains(run, mismatch)))
                 .toList();
     }
 
+    /** A difference lets a value depart from the container's only to become the documented one. */
+    private static boolean isAsDocumented(Comparison run, Mismatch mismatch) {
+        Response received = run.inside().response();
+        if (!mismatch.is("status", "body", "work", "isCommitted", "getStatus", "getHeaders", "x-note")) {
+            return !mismatch.is("failed send") && (!mismatch.is("intact") || received.intact());
+        }
+        DocumentedResponse expected = DocumentedResponse.at(mismatch.position(), run);
+        return switch (mismatch.aspect()) {
+            case "status" -> received.status() == expected.status();
+            case "body" -> expected.hasBody(received.body(), run.program().method());
+            case "work" -> expected.failsWhenSent() && mismatch.inside().equals("KEPT");
+            case "isCommitted" -> mismatch.inside().equals(String.valueOf(expected.isComplete()));
+            case "getStatus" -> expected.hasErrorPage() || mismatch.inside().equals(String.valueOf(expected.status()));
+            default -> expected.hasErrorPage() || mismatch.inside().equals(expected.notes());
+        };
+    }
+
     private static boolean isAddedHeader(Comparison run, Mismatch mismatch) {
-        return mismatch.aspect().startsWith("concordat-") || mismatch.is("vary", "cache-control");
+        return mismatch.aspect().startsWith("concordat-")
+                || (mismatch.is("vary") && mismatch.inside().contains("Concordat-"))
+                || (mismatch.is("cache-control") && mismatch.inside().contains("no-store"));
     }
 
     private static boolean isFraming(Comparison run, Mismatch mismatch) {
@@ -72,16 +96,19 @@ final class Differences {
     }
 
     private static boolean isAfterException(Comparison run, Mismatch mismatch) {
-        return run.follows(
-                mismatch, event -> event.is(Kind.THROW) && event.before().committed());
+        return mismatch.position() == run.program().steps().size()
+                && run.follows(
+                        mismatch,
+                        event -> event.is(Kind.THROW) && event.before().committed());
     }
 
     private static boolean isAfterLateError(Comparison run, Mismatch mismatch) {
-        return run.follows(
-                mismatch,
-                event -> event.is(Action.STATUS)
-                        && event.before().ended()
-                        && run.program().steps().get(event.position()).number() >= 400);
+        return mismatch.is("status", "getStatus")
+                && run.follows(
+                        mismatch,
+                        event -> event.is(Action.STATUS)
+                                && event.before().ended()
+                                && run.program().steps().get(event.position()).number() >= 400);
     }
 
     private static boolean isWrongLength(Comparison run, Mismatch mismatch) {
@@ -177,9 +204,13 @@ final class Differences {
                                 && (event.before().declared() >= 0 || mismatch.is("content-type")));
     }
 
+    private static boolean isKeptDespiteMissingBody(Comparison run, Mismatch mismatch) {
+        return mismatch.is("work") && run.server().container().isJetty();
+    }
+
     private static boolean isUnmappableEmoji(Comparison run, Mismatch mismatch) {
         return run.server().container().isJetty()
-                && !mismatch.is("exception")
+                && mismatch.is("body", "content-length", "intact", "status", "isCommitted")
                 && run.follows(
                         mismatch,
                         event -> event.is(Action.EMOJI)

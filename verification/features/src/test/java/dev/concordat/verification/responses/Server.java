@@ -3,6 +3,7 @@ package dev.concordat.verification.responses;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.responses.app.Aftermath;
 import dev.concordat.verification.responses.app.HandlerStep;
 import dev.concordat.verification.responses.app.Observation;
 import java.io.IOException;
@@ -20,8 +21,8 @@ record Server(Container container, String defaults, int port) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** What the handler observed after each step, and what its caller received, and why the starter could not send that, if so. */
-    record Result(List<Observation> trace, Response response, String failedSend) {}
+    /** What the handler observed after each step, what its caller received, and what became of the call. */
+    record Result(List<Observation> trace, Response response, Aftermath aftermath) {}
 
     Result runOutside(Program program) {
         return run(program, "");
@@ -41,9 +42,10 @@ record Server(Container container, String defaults, int port) {
                 send(program.method(), "/run", "X-Steps: " + HandlerStep.format(program.steps()) + "\r\n" + headers);
         Observation[] trace =
                 JsonMapper.shared().readValue(send("GET", "/trace", "").body(), Observation[].class);
-        String failedSend =
-                headers.isEmpty() ? "" : send("GET", "/failed-send", "").body();
-        return new Result(List.of(trace), response, failedSend);
+        Aftermath aftermath = headers.isEmpty()
+                ? Aftermath.NONE
+                : JsonMapper.shared().readValue(send("GET", "/aftermath", "").body(), Aftermath.class);
+        return new Result(List.of(trace), response, aftermath);
     }
 
     private Response send(String method, String path, String headers) {

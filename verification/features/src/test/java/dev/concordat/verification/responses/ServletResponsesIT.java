@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs generated handlers outside and inside a global transaction, on Tomcat, Jetty and Undertow. The handler and its caller must
- * observe the same in both, except for the documented {@link Differences}.
+ * observe the same in both, except for the documented {@link Differences}, and the call must be kept exactly if its caller
+ * receives a success.
  */
 @Tag("long")
 @Tag("randomized")

@@ -8,17 +8,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** Applies steps to a response, and observes it after each. */
 final class HandlerInterpreter {
 
-    static final String INCLUDED = "included";
-
     private static final String HEADER = "X-Note";
-    private static final String TEXT = "{\"name\":\"Zoë 漢\"}";
-    private static final int PART = 1_000;
 
     private final HttpServletRequest request;
     private final HttpServletResponse response;
@@ -30,15 +25,6 @@ final class HandlerInterpreter {
     HandlerInterpreter(HttpServletRequest request, HttpServletResponse response) {
         this.request = request;
         this.response = response;
-    }
-
-    /** Returns bytes whose period divides no buffer size, so that a lost or repeated block shows. */
-    static byte[] content(int size) {
-        byte[] content = new byte[size];
-        for (int i = 0; i < size; i++) {
-            content[i] = (byte) ('a' + i % 23);
-        }
-        return content;
     }
 
     Observation run(HandlerStep step) {
@@ -78,15 +64,15 @@ final class HandlerInterpreter {
             case LENGTH -> declare(step, () -> response.setContentLength(step.number()));
             case LENGTH_HEADER -> declare(step, () -> response.setHeader("Content-Length", argument));
             case BYTES -> writeBytes(step.number(), Integer.MAX_VALUE);
-            case BYTES_IN_PARTS -> writeBytes(step.number(), PART);
+            case BYTES_IN_PARTS -> writeBytes(step.number(), Payloads.PART);
             case SINGLE_BYTES -> writeSingleBytes(step.number());
-            case CHARS -> writeText(ascii(step.number()), Integer.MAX_VALUE);
-            case CHARS_IN_PARTS -> writeText(ascii(step.number()), PART);
-            case TEXT -> writeText(TEXT.repeat(step.number()), Integer.MAX_VALUE);
-            case EMOJI -> writeText("\uD83D\uDE00", Integer.MAX_VALUE);
+            case CHARS -> writeText(Payloads.ascii(step.number()), Integer.MAX_VALUE);
+            case CHARS_IN_PARTS -> writeText(Payloads.ascii(step.number()), Payloads.PART);
+            case TEXT -> writeText(Payloads.TEXT.repeat(step.number()), Integer.MAX_VALUE);
+            case EMOJI -> writeText(Payloads.EMOJI, Integer.MAX_VALUE);
             case INCLUDE -> {
                 request.getRequestDispatcher("/text").include(request, response);
-                written += INCLUDED.length();
+                written += Payloads.INCLUDED.length();
             }
             case FLUSH -> flush(argument);
             case CLOSE -> {
@@ -130,13 +116,9 @@ final class HandlerInterpreter {
         declared = tooLate ? declared : step.number();
     }
 
-    private static String ascii(int size) {
-        return new String(content(size), StandardCharsets.US_ASCII);
-    }
-
     private void writeBytes(int size, int part) throws IOException {
         OutputStream stream = response.getOutputStream();
-        byte[] content = content(size);
+        byte[] content = Payloads.content(size);
         count(size);
         for (long offset = 0; offset < size; offset += part) {
             stream.write(content, (int) offset, (int) Math.min(part, size - offset));

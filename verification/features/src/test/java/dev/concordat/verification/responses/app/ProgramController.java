@@ -26,6 +26,7 @@ class ProgramController {
 
     private final BlockingQueue<List<Observation>> traces = new LinkedBlockingQueue<>();
 
+    private final RecordedWork work = new RecordedWork();
     private final FailedSends failedSends;
 
     ProgramController(FailedSends failedSends) {
@@ -40,6 +41,7 @@ class ProgramController {
             @RequestHeader(name = "X-Steps", defaultValue = "") String program,
             HttpServletRequest request,
             HttpServletResponse response) {
+        work.enlist();
         List<HandlerStep> steps = HandlerStep.parse(program);
         List<Observation> trace = new ArrayList<>();
         HandlerInterpreter interpreter = new HandlerInterpreter(request, response);
@@ -55,8 +57,8 @@ class ProgramController {
         return switch (last.action()) {
             case RETURN_STRING -> "returned";
             case RETURN_OBJECT -> object();
-            case RETURN_RESOURCE -> new ByteArrayResource(HandlerInterpreter.content(last.number()));
-            case RETURN_STREAM -> (StreamingResponseBody) out -> out.write(HandlerInterpreter.content(last.number()));
+            case RETURN_RESOURCE -> new ByteArrayResource(Payloads.content(last.number()));
+            case RETURN_STREAM -> (StreamingResponseBody) out -> out.write(Payloads.content(last.number()));
             case THROW ->
                 throw last.argument().equals("handled")
                         ? new BusinessException()
@@ -74,12 +76,12 @@ class ProgramController {
     /** Also serves as the readiness probe, because the actuator would slow the startup. */
     @RequestMapping({"/text", "/actuator/health/readiness"})
     String text() {
-        return HandlerInterpreter.INCLUDED;
+        return Payloads.INCLUDED;
     }
 
-    @RequestMapping("/failed-send")
-    String failedSend() {
-        return failedSends.take();
+    @RequestMapping("/aftermath")
+    Aftermath aftermath() {
+        return new Aftermath(work.take(), failedSends.take());
     }
 
     @RequestMapping("/object")
