@@ -2,12 +2,21 @@ package dev.concordat.verification.pools.sessions;
 
 /** What a step does. A step that needs a connection borrows one if none is open. */
 enum Action {
-    QUERY(8),
-    WRITE(8),
+    QUERY(5),
+    /** Runs a query that its connection prepares only once. */
+    REUSED_QUERY(4),
+    WRITE(3),
+    /** Runs an insert that its connection prepares only once. */
+    REUSED_WRITE(6),
+    /** Inserts a row, and reads it by its generated key. */
+    WRITE_WITH_KEY(2),
     BATCH(2),
     /** Violates a constraint. */
     FAILING_WRITE(1),
     SHOW(10),
+    /** Queries the isolation level at which statements run. */
+    SHOW_ISOLATION(3),
+    GET_ISOLATION(1),
     /** Calls the getters of the connection. */
     INSPECT(2),
     SET(5),
@@ -19,6 +28,8 @@ enum Action {
     SET_CATALOG(2),
     READ_ONLY(2),
     READ_WRITE(3),
+    /** The step's value is the level. */
+    SET_ISOLATION(1),
     /** Switches auto-commit off. */
     BEGIN(8),
     COMMIT(6),
@@ -44,7 +55,11 @@ enum Action {
     }
 
     boolean writes() {
-        return this == WRITE || this == BATCH || this == FAILING_WRITE;
+        return this == WRITE
+                || this == REUSED_WRITE
+                || this == WRITE_WITH_KEY
+                || this == BATCH
+                || this == FAILING_WRITE;
     }
 
     /** Whether it changes a variable by SQL. */

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,10 @@ final class ConnectionModel {
     boolean autoCommit = true;
     boolean readOnly;
     boolean inTransaction;
+    int isolation;
+
+    /** The isolation levels at which the connection has run statements. */
+    final Set<Integer> usedLevels = new HashSet<>();
 
     /** Whether PostgreSQL rejects everything until a rollback. */
     boolean failed;
@@ -47,6 +52,12 @@ final class ConnectionModel {
     /** Whether auto-commit has stayed off after a transaction, and nothing has been written since. */
     private boolean followsTransaction;
 
+    /** The reused statements whose local transaction has ended. */
+    final Set<Action> outlivedStatements = EnumSet.noneOf(Action.class);
+
+    private final Set<Action> preparedOutside = EnumSet.noneOf(Action.class);
+    private final Set<Action> preparedInTransaction = EnumSet.noneOf(Action.class);
+
     boolean calledSetter;
     private final Setup setup;
 
@@ -55,6 +66,7 @@ final class ConnectionModel {
 
     ConnectionModel(Setup setup) {
         this.setup = setup;
+        this.isolation = setup.defaultIsolation();
     }
 
     boolean hasSavepoint() {
@@ -87,6 +99,7 @@ final class ConnectionModel {
         hasStaleGetters |= calledSetter && step.assigns(Variable.SCHEMA);
         switch (action) {
             case BEGIN -> autoCommit = false;
+            case SET_ISOLATION -> isolation = step.value();
             case READ_ONLY, READ_WRITE -> readOnly = action == Action.READ_ONLY;
             case COMMIT, AUTO_COMMIT, ROLLBACK -> end(action);
             case ROLLBACK_TO_SAVEPOINT -> rollBackTo(marks.pop());
@@ -97,6 +110,10 @@ final class ConnectionModel {
 
     private void runStatement(Step step) {
         Action action = step.action();
+        usedLevels.add(isolation);
+        if ((action == Action.REUSED_QUERY || action == Action.REUSED_WRITE) && !preparedOutside.contains(action)) {
+            (autoCommit ? preparedOutside : preparedInTransaction).add(action);
+        }
         if (!autoCommit && !inTransaction) {
             inTransaction = true;
             marks.push(Map.copyOf(assignments));
@@ -132,6 +149,7 @@ final class ConnectionModel {
             }
         }
         marks.clear();
+        outlivedStatements.addAll(preparedInTransaction);
         autoCommit = action == Action.AUTO_COMMIT;
         inTransaction = false;
         hasEffects = false;

@@ -20,6 +20,11 @@ enum Difference {
             "concepts/differences.md", "you catch the failure of a statement outside a local transaction"),
     COMMIT_AFTER_FAILED_STATEMENT(
             "concepts/differences.md", "a local transaction commits after one of its statements has failed"),
+    STATEMENT_OUTLIVES_TRANSACTION(
+            "concepts/differences.md", "a statement that was created in a local transaction runs after that has ended"),
+    ISOLATION_GETTER("using/transactions.md", "`getTransactionIsolation()` can return `READ COMMITTED`"),
+    STRONGER_ISOLATION("concepts/differences.md", "work asks for a stronger isolation level than earlier work"),
+    ISOLATION_OF_FIRST_WORK("using/transactions.md", "The first work in a database sets the isolation level"),
     SCHEMA_CHANGE_IN_TRANSACTION("using/transactions.md", "later work that does not choose its own is rejected"),
     CLOSE_WITHOUT_COMMIT("using/transactions.md", "A write or lock that is closed without a commit aborts");
 
@@ -44,6 +49,18 @@ enum Difference {
                 !connection.autoCommit
                         && step.variable() == Variable.SCHEMA
                         && (action.assigns() || (connection.inTransaction && action.callsSetter()));
+            case STATEMENT_OUTLIVES_TRANSACTION -> connection.outlivedStatements.contains(action);
+            case ISOLATION_GETTER ->
+                action == Action.GET_ISOLATION
+                        && !setup.isPostgres()
+                        && setup.stack() != Stack.POOL
+                        && leftovers.levelsBefore(connection).findAny().isPresent();
+            case STRONGER_ISOLATION ->
+                action == Action.SET_ISOLATION
+                        && leftovers.levelsBefore(connection).anyMatch(level -> level < step.value());
+            case ISOLATION_OF_FIRST_WORK ->
+                (action == Action.SHOW_ISOLATION || action == Action.GET_ISOLATION)
+                        && leftovers.levelsBefore(connection).anyMatch(level -> level != connection.isolation);
             case CLOSE_WITHOUT_COMMIT -> action.closes() && connection.hasEffects;
             case FAILED_STATEMENT_OUTSIDE_TRANSACTION ->
                 setup.isPostgres() && connection.autoCommit && action == Action.FAILING_WRITE;

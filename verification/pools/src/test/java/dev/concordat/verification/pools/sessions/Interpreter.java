@@ -2,15 +2,20 @@ package dev.concordat.verification.pools.sessions;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.support.JdbcUtils;
 
 /** Runs steps with plain JDBC. It does not know whether the starter is present. */
 final class Interpreter {
@@ -21,6 +26,7 @@ final class Interpreter {
     private final SessionSql sql;
     private final boolean filtersByTenant;
     private final Deque<Savepoint> savepoints = new ArrayDeque<>();
+    private final Map<String, PreparedStatement> reused = new HashMap<>();
     private @Nullable Connection open;
 
     /** With {@code filtersByTenant}, a query returns only its tenant's rows, as it does under row-level security. */
@@ -51,21 +57,40 @@ final class Interpreter {
     private String close() throws SQLException {
         try (Connection closing = open) {
             open = null;
+            reused.values().forEach(JdbcUtils::closeStatement);
+            reused.clear();
             return DONE;
         }
     }
 
     private String run(Connection connection, Step step, int line) throws SQLException {
-        String tenant = sql.read(Variable.TENANT);
+        String filter = filtersByTenant ? " where tenant = " + sql.read(Variable.TENANT) : "";
+        String query = "select line, tenant from item" + filter + " order by line";
         switch (step.action()) {
             case QUERY -> {
-                String filter = filtersByTenant ? " where tenant = " + tenant : "";
-                return SessionSql.query(connection, "select line, tenant from item" + filter + " order by line")
+                return SessionSql.query(connection, query).toString();
+            }
+            case REUSED_QUERY -> {
+                return SessionSql.rowsOf(prepareOnce(connection, query).executeQuery())
                         .toString();
+            }
+            case REUSED_WRITE -> {
+                PreparedStatement insert = prepareOnce(connection, insert());
+                insert.setInt(1, line);
+                return List.of(insert.executeUpdate()).toString();
+            }
+            case WRITE_WITH_KEY -> {
+                return writeAndReadByKey(connection, step.value() == 1, line);
+            }
+            case SHOW_ISOLATION -> {
+                return SessionSql.query(connection, "select " + sql.isolation()).toString();
             }
             case SHOW -> {
                 return SessionSql.query(connection, "select " + sql.read(step.variable()))
                         .toString();
+            }
+            case GET_ISOLATION -> {
+                return Integer.toString(connection.getTransactionIsolation());
             }
             case INSPECT -> {
                 return List.of(connection.getAutoCommit(), connection.isReadOnly(), sql.currentSchema(connection))
@@ -77,6 +102,7 @@ final class Interpreter {
             case SET, SET_CONFIG, SET_LOCAL, RESET, SET_SCHEMA, SET_CATALOG -> sql.assign(connection, step);
             case READ_ONLY, READ_WRITE -> connection.setReadOnly(step.action() == Action.READ_ONLY);
             case BEGIN, AUTO_COMMIT -> connection.setAutoCommit(step.action() == Action.AUTO_COMMIT);
+            case SET_ISOLATION -> connection.setTransactionIsolation(step.value());
             case COMMIT -> connection.commit();
             case ROLLBACK -> connection.rollback();
             case SAVEPOINT -> savepoints.push(connection.setSavepoint());
@@ -87,9 +113,37 @@ final class Interpreter {
         return DONE;
     }
 
+    private PreparedStatement prepareOnce(Connection connection, String text) throws SQLException {
+        PreparedStatement statement = reused.get(text);
+        if (statement == null) {
+            statement = connection.prepareStatement(text);
+            reused.put(text, statement);
+        }
+        return statement;
+    }
+
+    private String insert() {
+        return "insert into item (line, tenant) values (?, " + sql.read(Variable.TENANT) + ")";
+    }
+
+    /** The keys themselves differ between runs, so the result is the row that the key finds. */
+    private String writeAndReadByKey(Connection connection, boolean namesColumn, int line) throws SQLException {
+        try (PreparedStatement insert = namesColumn
+                ? connection.prepareStatement(insert(), new String[] {"id"})
+                : connection.prepareStatement(insert(), Statement.RETURN_GENERATED_KEYS)) {
+            insert.setInt(1, line);
+            insert.executeUpdate();
+            try (ResultSet keys = insert.getGeneratedKeys()) {
+                return keys.next()
+                        ? SessionSql.query(connection, "select line from item where id = " + keys.getLong(1))
+                                .toString()
+                        : "no key";
+            }
+        }
+    }
+
     private String write(Connection connection, Action action, int line) throws SQLException {
-        try (PreparedStatement insert =
-                connection.prepareStatement("insert into item values (?, " + sql.read(Variable.TENANT) + ")")) {
+        try (PreparedStatement insert = connection.prepareStatement(insert())) {
             insert.setObject(1, action == Action.FAILING_WRITE ? null : line, Types.INTEGER);
             if (action != Action.BATCH) {
                 return List.of(insert.executeUpdate()).toString();

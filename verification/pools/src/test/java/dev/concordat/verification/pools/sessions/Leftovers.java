@@ -2,8 +2,10 @@ package dev.concordat.verification.pools.sessions;
 
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The variables that closed connections have left behind. The reference has one session, and so keeps them all. */
@@ -16,6 +18,8 @@ final class Leftovers {
     private final Map<Variable, Difference> inThisCall = new EnumMap<>(Variable.class);
 
     private final Map<Variable, Difference> inLaterCalls = new EnumMap<>(Variable.class);
+
+    private final Set<Integer> usedLevels = new HashSet<>();
 
     Leftovers(Setup setup) {
         this.setup = setup;
@@ -34,7 +38,13 @@ final class Leftovers {
         return inThisCall.get(variable);
     }
 
+    /** Returns the isolation levels of all earlier statements, one of which has begun the branch. */
+    Stream<Integer> levelsBefore(ConnectionModel connection) {
+        return Stream.concat(usedLevels.stream(), connection.usedLevels.stream());
+    }
+
     void onClose(ConnectionModel connection) {
+        usedLevels.addAll(connection.usedLevels);
         connection.assignedLocally.forEach(
                 variable -> onSetInBranch(variable, Difference.LOCAL_SETTING_OUTLIVES_TRANSACTION));
         connection.assignedInTransaction.forEach(
@@ -60,7 +70,10 @@ final class Leftovers {
     private void onSetAlone(Variable variable, Step step) {
         unreset.add(variable);
         inThisCall.remove(variable);
+        // The wrapper's reset comes first, so the value goes to the branch without a tenant.
+        boolean missesTenant = setup.stack() == Stack.WRAPPER && setup.service().declares();
         boolean reachesLaterCalls = setup.isPostgres()
+                && !missesTenant
                 && !setup.resetsBetweenCalls()
                 && step.action() == Action.SET_CONFIG
                 && variable != Variable.SCHEMA;

@@ -1,5 +1,6 @@
 package dev.concordat.verification.pools.sessions;
 
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,14 +50,20 @@ final class ProgramBuilder {
             case SET_SCHEMA, SET_CATALOG -> isAssignable(Variable.SCHEMA);
             case READ_ONLY, READ_WRITE ->
                 !connection.inTransaction && connection.readOnly == (step.action() == Action.READ_WRITE);
+            // The branches of two tenants in one table would conflict with each other.
+            case SET_ISOLATION ->
+                !connection.inTransaction
+                        && (step.value() != Connection.TRANSACTION_SERIALIZABLE || !setup.chooses(Variable.TENANT));
             case BEGIN -> connection.autoCommit;
             case COMMIT, ROLLBACK, AUTO_COMMIT, SAVEPOINT -> !connection.autoCommit;
             case ROLLBACK_TO_SAVEPOINT, RELEASE_SAVEPOINT -> connection.hasSavepoint();
             case CLOSE -> connection.isOpen;
             case RETURN, THROW -> !steps.isEmpty() && !steps.getLast().action().endsCall();
             case SWITCH_TENANT -> setup.choice() != null && !connection.isOpen;
+            case GET_ISOLATION -> !connection.failed;
             case INSPECT -> !hasStaleGetters && !connection.failed;
-            case QUERY, WRITE, BATCH, FAILING_WRITE, SHOW -> true;
+            case QUERY, REUSED_QUERY, SHOW, SHOW_ISOLATION -> true;
+            case WRITE, REUSED_WRITE, WRITE_WITH_KEY, BATCH, FAILING_WRITE -> true;
         };
     }
 
@@ -84,6 +91,10 @@ final class ProgramBuilder {
             offer(Step.of(Action.READ_WRITE));
         }
         offer(Step.of(Action.RETURN));
+        // A difference can prevent the last transaction from ending.
+        while (!steps.isEmpty() && !steps.getLast().action().endsCall()) {
+            steps.removeLast();
+        }
         return new Program(setup, List.copyOf(steps), aborts, leftovers.unreset());
     }
 }

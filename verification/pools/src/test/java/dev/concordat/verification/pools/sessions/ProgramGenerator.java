@@ -1,6 +1,7 @@
 package dev.concordat.verification.pools.sessions;
 
 import dev.concordat.verification.pools.Server;
+import java.sql.Connection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,6 +14,11 @@ final class ProgramGenerator {
     private static final List<Action> WEIGHTED = Stream.of(Action.values())
             .flatMap(action -> Collections.nCopies(action.weight, action).stream())
             .toList();
+
+    private static final List<Integer> LEVELS = List.of(
+            Connection.TRANSACTION_READ_COMMITTED,
+            Connection.TRANSACTION_REPEATABLE_READ,
+            Connection.TRANSACTION_SERIALIZABLE);
 
     private final SplittableRandom random;
 
@@ -27,12 +33,17 @@ final class ProgramGenerator {
 
     private Program program(Setup.Service service) {
         ProgramBuilder builder = new ProgramBuilder(setup(service));
+        Step isolation = random.nextInt(3) == 0 ? step(Action.SET_ISOLATION) : null;
         for (int i = 0; i < PROPOSALS; i++) {
             Step step = step(pick(WEIGHTED));
             if (step.action().closes() && random.nextInt(5) > 0) {
                 builder.offerCleanup();
             }
             boolean first = !builder.isConnected();
+            if (first && isolation != null && !step.action().closes() && step.action() != Action.SWITCH_TENANT) {
+                // Spring sets a declared level on each connection that it borrows.
+                builder.offer(isolation);
+            }
             builder.offer(step);
             if (first && step.action().assigns() && random.nextBoolean()) {
                 // JdbcTemplate borrows a connection for each statement.
@@ -58,6 +69,9 @@ final class ProgramGenerator {
     }
 
     private Step step(Action action) {
+        if (action == Action.SET_ISOLATION) {
+            return new Step(action, Variable.NOTE, pick(LEVELS));
+        }
         if (action.callsSetter()) {
             return new Step(action, Variable.SCHEMA, random.nextInt(3));
         }

@@ -38,7 +38,10 @@ final class SessionSql {
                 }
             }
             for (String schema : schemas) {
-                execute(connection, "create table " + schema + ".item (line int not null, tenant varchar(20))");
+                execute(
+                        connection,
+                        "create table " + schema
+                                + ".item (id serial primary key, line int not null, tenant varchar(20))");
             }
         }
     }
@@ -74,6 +77,14 @@ final class SessionSql {
             case TIME_ZONE -> postgres ? "current_setting('timezone')" : "@@time_zone";
             case SCHEMA -> postgres ? "current_schema()" : "database()";
         };
+    }
+
+    /** Returns the expression that reads the isolation level of a statement. */
+    String isolation() {
+        if (postgres) {
+            return "current_setting('transaction_isolation')";
+        }
+        return MySqlServer.shared().isMariaDb() ? "@@tx_isolation" : "@@transaction_isolation";
     }
 
     private String value(Step step) {
@@ -126,7 +137,7 @@ final class SessionSql {
                 .map(variable -> ", '" + variable + "', " + read(variable))
                 .collect(Collectors.joining());
         String state = connection.getAutoCommit() + " " + connection.isReadOnly() + " "
-                + query(connection, "select " + otherState() + variables);
+                + query(connection, "select " + isolation() + ", " + otherState() + variables);
         for (Variable variable : unreset) {
             reset(connection, variable);
         }
@@ -170,8 +181,14 @@ final class SessionSql {
     }
 
     static List<String> query(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
+        try (Statement statement = connection.createStatement()) {
+            return rowsOf(statement.executeQuery(sql));
+        }
+    }
+
+    /** Returns the rows, and closes the result. */
+    static List<String> rowsOf(ResultSet rows) throws SQLException {
+        try (rows) {
             List<String> result = new ArrayList<>();
             while (rows.next()) {
                 StringJoiner row = new StringJoiner(" ");

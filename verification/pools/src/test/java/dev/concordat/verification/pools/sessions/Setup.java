@@ -2,6 +2,7 @@ package dev.concordat.verification.pools.sessions;
 
 import dev.concordat.verification.pools.Server;
 import dev.concordat.verification.support.MySqlServer;
+import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,10 @@ record Setup(Service service, Stack stack, @Nullable Step choice) {
     /** Whether the driver is MySQL's, which enforces the read-only mode itself. */
     boolean usesConnectorJ() {
         return !isPostgres() && !MySqlServer.shared().isMariaDb();
+    }
+
+    int defaultIsolation() {
+        return isPostgres() ? Connection.TRANSACTION_READ_COMMITTED : Connection.TRANSACTION_REPEATABLE_READ;
     }
 
     boolean resetsBetweenCalls() {

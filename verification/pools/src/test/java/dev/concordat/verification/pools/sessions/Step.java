@@ -16,7 +16,7 @@ record Step(Action action, Variable variable, int value) {
         return switch (action) {
             case SET, SET_CONFIG, SET_LOCAL -> action + " " + variable + " " + value;
             case SHOW, RESET -> action + " " + variable;
-            case SET_SCHEMA, SET_CATALOG, SWITCH_TENANT -> action + " " + value;
+            case SET_SCHEMA, SET_CATALOG, SET_ISOLATION, SWITCH_TENANT -> action + " " + value;
             default -> action.name();
         };
     }

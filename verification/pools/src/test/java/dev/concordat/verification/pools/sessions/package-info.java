@@ -2,8 +2,9 @@
  * Compares generated JDBC programs with and without the starter.
  *
  * <p>A seed chooses a {@code Stack} (a bare pool, a wrapper, an aspect or a logging proxy) and a program: the calls of one global
- * transaction, which borrow connections, query, write, set variables and schemas, use savepoints, go read-only, commit, roll back
- * and close. It runs in a service with the starter, and on a pool of one connection without it. These must be equal:
+ * transaction, which borrow connections, query, write, read generated keys, reuse statements, set variables, schemas and isolation
+ * levels, use savepoints, go read-only, commit, roll back and close. It runs in a service with the starter, and on a pool of one
+ * connection without it. These must be equal:
  *
  * <ul>
  *   <li>the result or SQLSTATE of every step;
