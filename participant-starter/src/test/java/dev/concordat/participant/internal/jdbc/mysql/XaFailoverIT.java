@@ -110,11 +110,12 @@ class XaFailoverIT {
         }
     }
 
-    /** The sessions of phase two have written before, and the server would accept their XA COMMIT. */
+    /** The sessions of phase two have written before, and a read-only server accepts their XA COMMIT, on MariaDB only from root. */
     @Test
     void phaseTwoLeavesADemotedPrimaryUnchangedAndFollowsItsHostName() {
         try (MovingHost host = new MovingHost(servers.primary.port());
-                PooledService service = new PooledService(Map.of("orders", host.route(database)), 2)) {
+                PooledService service = new PooledService(
+                        Map.of("orders", host.route(new Database(database.name(), database.url(), "root", ""))), 2)) {
             List<BranchKey> keys = Stream.of("before", "committed", "aborted")
                     .map(text -> service.call("insert into note (text) values ('" + text + "')", "orders")
                             .get(0))
