@@ -11,6 +11,7 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.VotingRounds;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,7 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Tests that a pool behind an aspect behaves like a bare one if the application states that the aspect sets nothing. */
+/** Tests that a pool behind an aspect behaves like a bare one only if the application states that the aspect sets nothing. */
 class CountingAspectIT {
 
     @Aspect
@@ -39,6 +40,43 @@ class CountingAspectIT {
     @Import({NotesApplication.class, Borrowings.class})
     static class Application {}
 
+    @Aspect
+    static class Schemas {
+        volatile String current = "public";
+
+        @AfterReturning(pointcut = "execution(* javax.sql.DataSource.getConnection(..))", returning = "connection")
+        void choose(Connection connection) throws SQLException {
+            connection.setSchema(current);
+        }
+    }
+
+    @Import({NotesApplication.class, Schemas.class})
+    static class Tenants {}
+
+    @Test
+    void aspectMayChooseASchemaIfUndeclaredSettingsAreAllowed() throws Exception {
+        try (StubCoordinator coordinator = new StubCoordinator();
+                RunningNotes bank = RunningNotes.start(
+                        Tenants.class,
+                        PostgresServer.shared().createDatabase(),
+                        "bank",
+                        coordinator,
+                        "concordat.participant.undeclared-session-settings=allow")) {
+            coordinator.respondWith(new VotingRounds(Map.of("bank", bank)));
+            bank.execute("create schema other; create table other.note (like note)");
+
+            bank.bean(Journeys.class).run(() -> {
+                bank.bean(Notes.class).write("first");
+                bank.bean(Schemas.class).current = "other";
+                bank.bean(Notes.class).write("second");
+            });
+            bank.commitPrepared();
+
+            assertThat(bank.notes()).containsExactly("first");
+            assertThat(bank.query("select text from other.note")).containsExactly("second");
+        }
+    }
+
     @Test
     void laterWorkNeedsNoSecondConnectionAndACallbackGetsTheLock() throws Exception {
         List<Boolean> releases = new CopyOnWriteArrayList<>();
@@ -48,7 +86,7 @@ class CountingAspectIT {
                         PostgresServer.shared().createDatabase(),
                         "bank",
                         coordinator,
-                        "concordat.participant.undeclared-session-settings=allow",
+                        "concordat.participant.undeclared-session-settings=none",
                         "spring.datasource.hikari.maximum-pool-size=4",
                         "spring.datasource.hikari.connection-timeout=2000")) {
             coordinator.respondWith(new VotingRounds(Map.of("bank", bank)));

@@ -76,8 +76,8 @@ class ParticipantAutoConfiguration {
                                 outsideWrites::getObject,
                                 IndependentPackagesProperties.read(environment))
                         .declareSettings(session.sessionSettings(), session.resetSettingsBetweenCalls())
-                        .allowUndeclaredSettings(
-                                session.undeclaredSessionSettings() == SessionSettingsProperties.Mode.ALLOW),
+                        .ruleOutUndeclaredSettings(
+                                session.undeclaredSessionSettings() == SessionSettingsProperties.Mode.NONE),
                 enlistmentStatus);
     }
 

@@ -37,7 +37,7 @@ public final class BranchEnlistment {
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
     private boolean resetsBetweenCalls;
-    private boolean allowsUndeclaredSettings;
+    private boolean hasNoUndeclaredSettings;
     private volatile boolean schemaPrecedesScope;
 
     /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
@@ -62,7 +62,7 @@ public final class BranchEnlistment {
         copy.beginsHeld = false;
         copy.declaredSettings = declaredSettings;
         copy.resetsBetweenCalls = resetsBetweenCalls;
-        copy.allowsUndeclaredSettings = allowsUndeclaredSettings;
+        copy.hasNoUndeclaredSettings = hasNoUndeclaredSettings;
         return copy;
     }
 
@@ -73,15 +73,15 @@ public final class BranchEnlistment {
         return this;
     }
 
-    /** Records whether the application has {@code undeclared-session-settings=allow}, and returns this. Must precede the first DataSource. */
-    public BranchEnlistment allowUndeclaredSettings(boolean allowed) {
-        allowsUndeclaredSettings = allowed;
+    /** Records whether the application has {@code undeclared-session-settings=none}, and returns this. Must precede the first DataSource. */
+    public BranchEnlistment ruleOutUndeclaredSettings(boolean ruledOut) {
+        hasNoUndeclaredSettings = ruledOut;
         return this;
     }
 
     /** Whether the application has stated that no aspect on a DataSource chooses a tenant. */
     boolean aspectsSetNothing() {
-        return allowsUndeclaredSettings && declaredSettings.isEmpty();
+        return hasNoUndeclaredSettings && declaredSettings.isEmpty();
     }
 
     boolean resetsBetweenCalls() {

@@ -30,7 +30,8 @@ public final class SessionSettingsCheck {
 
     /** Checks a participating DataSource, after the migrations. */
     public void check(String name, DataSource dataSource) {
-        if (properties.undeclaredSessionSettings() == Mode.ALLOW) {
+        Mode mode = properties.undeclaredSessionSettings();
+        if (mode == Mode.ALLOW || mode == Mode.NONE) {
             return;
         }
         boolean wrapped = DataSourceChain.hasCustomWrapper(dataSource);
