@@ -14,6 +14,7 @@ import dev.concordat.protocol.DeadlockView;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.internal.AbortPrefix;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -45,9 +46,6 @@ final class DeadlockDetector {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadlockDetector.class);
     private static final int MAX_RECENT = 100;
-
-    /** What precedes the cycle in the timeline of a victim. */
-    private static final String CYCLE_PREFIX = AbortReason.DEADLOCK.wireName() + ": ";
 
     /** Longer than a victim's instances need to report again. */
     private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
@@ -149,11 +147,9 @@ final class DeadlockDetector {
                 ? decided.timeline().events().stream()
                         .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
                         .flatMap(event -> Stream.ofNullable(event.detail()))
-                        .filter(detail -> detail.startsWith(CYCLE_PREFIX))
-                        .map(detail -> new DeadlockView(
-                                transaction,
-                                detail.substring(CYCLE_PREFIX.length()),
-                                decided.decidedAt().instant()))
+                        .flatMap(detail -> AbortPrefix.DEADLOCK.parse(detail).stream())
+                        .map(cycle -> new DeadlockView(
+                                transaction, cycle, decided.decidedAt().instant()))
                         .findFirst()
                 : Optional.empty();
     }

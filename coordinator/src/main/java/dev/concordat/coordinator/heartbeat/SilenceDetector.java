@@ -8,13 +8,13 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.TransactionEvent;
-import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.HeartbeatReport;
 import dev.concordat.protocol.internal.HeartbeatReport.ReportedAborts;
-import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,13 +23,6 @@ import org.slf4j.LoggerFactory;
 final class SilenceDetector {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SilenceDetector.class);
-    private static final String SILENT = AbortReason.DEADLINE_PASSED.wireName() + ": " + HeartbeatTerms.SILENT_PREFIX;
-
-    /**
-     * The order for a lost call may reach another instance than its holder, so holders receive these aborts too. A deadlock's
-     * victim must receive its cycle instead.
-     */
-    private static final String REQUESTED = AbortReason.REQUESTED.wireName();
 
     private final ReplicatedLog log;
     private final Proposer proposer;
@@ -50,21 +43,38 @@ final class SilenceDetector {
         }
         List<String> aborted = Stream.concat(report.running().stream(), report.held().stream())
                 .map(HeartbeatReport.ReportedTransaction::transaction)
-                .filter(transaction -> isAborted(transaction, REQUESTED) || isAborted(transaction, SILENT))
+                .filter(transaction -> isAborted(transaction, SilenceDetector::isReportedToHolders))
                 .distinct()
                 .toList();
         return new ReportedAborts(
                 aborted,
                 aborted.stream()
-                        .filter(transaction -> isAborted(transaction, SILENT))
+                        .filter(transaction -> isAborted(transaction, SilenceDetector::isSilence))
                         .toList());
     }
 
-    private boolean isAborted(String transaction, String detailPrefix) {
+    /**
+     * The order for a lost call may reach another instance than its holder, so holders receive requested aborts too. A deadlock's
+     * victim must receive its cycle instead.
+     */
+    private static boolean isReportedToHolders(String detail) {
+        return detail.equals(AbortPrefix.REQUESTED.code())
+                || AbortPrefix.REQUESTED.isAtStartOf(detail)
+                || isSilence(detail);
+    }
+
+    private static boolean isSilence(String detail) {
+        return AbortPrefix.DEADLINE_PASSED
+                .parse(detail)
+                .filter(AbortPrefix.INITIATOR_SILENT::isAtStartOf)
+                .isPresent();
+    }
+
+    private boolean isAborted(String transaction, Predicate<String> hasDetail) {
         return log.applied().table().find(TransactionId.parse(transaction)) instanceof Decided decided
                 && decided.timeline().events().stream()
                         .anyMatch(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED
-                                && String.valueOf(event.detail()).startsWith(detailPrefix));
+                                && hasDetail.test(String.valueOf(event.detail())));
     }
 
     void check() {

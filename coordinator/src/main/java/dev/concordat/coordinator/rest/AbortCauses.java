@@ -5,7 +5,7 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Vote;
-import dev.concordat.protocol.internal.HeartbeatTerms;
+import dev.concordat.protocol.internal.AbortPrefix;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,12 +31,9 @@ final class AbortCauses {
                         : participant + " could not be reached for its vote" + text.substring(participant.length());
             }
             case PREPARE_TIMEOUT -> orUnnamed(silentParticipants(aborted)) + " gave no usable vote in time";
-            case DEADLINE_PASSED ->
-                text.startsWith(HeartbeatTerms.SILENT_PREFIX)
-                        ? text.substring(HeartbeatTerms.SILENT_PREFIX.length())
-                        : "it timed out before the commit";
+            case DEADLINE_PASSED -> AbortPrefix.INITIATOR_SILENT.parse(text).orElse("it timed out before the commit");
             case IN_DOUBT_INQUIRY -> "a participant timed out waiting for the commit";
-            case DEADLOCK -> text.isEmpty() ? "deadlock" : "deadlock: " + text;
+            case DEADLOCK -> AbortPrefix.DEADLOCK.format(text.isEmpty() ? null : text);
         };
     }
 
@@ -78,12 +75,7 @@ final class AbortCauses {
 
     /** Returns the text of the decision without its reason, which versions up to 0.9 have stored twice. */
     private static String textOf(GlobalTransaction aborted, AbortReason reason) {
-        String prefix = reason.wireName() + ": ";
-        String text = detailOf(aborted, reason);
-        while (text.startsWith(prefix)) {
-            text = text.substring(prefix.length());
-        }
-        return text.equals(reason.wireName()) ? "" : text;
+        return AbortPrefix.of(reason).strip(detailOf(aborted, reason));
     }
 
     /** Returns the detail of the decision, which starts with the reason. A summary has only that. */

@@ -5,9 +5,9 @@ import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.CallCount;
-import dev.concordat.protocol.internal.HeartbeatTerms;
-import dev.concordat.protocol.internal.ReceiptsHeader;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Explains to a caller why its transaction is aborted. */
@@ -22,14 +22,15 @@ final class AbortProblems {
             " No call that participated is committed. Check the data of the services: a second attempt could write twice.";
     private static final String REPEAT =
             " The calls that you counted are rolled back. If you made no other writes, repeat them in a new transaction.";
-    private static final String REFUSED = AbortReason.VOTE_REFUSED.wireName() + ": ";
 
     private AbortProblems() {}
 
     /** Returns the problem for a request without a count, usually from an initiator that lists its branches. */
     static ProblemException of(GlobalTransaction aborted, AbortReason reason) {
         return reportedCalls(aborted) > 0
-                        || AbortCauses.detailOf(aborted, reason).startsWith(REFUSED + CallCount.MISMATCH_PREFIX)
+                        || refusalText(aborted, reason)
+                                .filter(AbortPrefix.CALL_COUNT::isAtStartOf)
+                                .isPresent()
                 ? forCalls(aborted, reason, null)
                 : problem(
                         aborted,
@@ -44,16 +45,16 @@ final class AbortProblems {
      * @param expected the count in its commit, or null for another request
      */
     static ProblemException forCalls(GlobalTransaction aborted, AbortReason reason, @Nullable Integer expected) {
-        String detail = AbortCauses.detailOf(aborted, reason);
-        String cause = detail.startsWith(REFUSED) ? detail.substring(REFUSED.length()) : cause(aborted, reason);
+        Optional<String> refusal = refusalText(aborted, reason);
+        String cause = refusal.orElseGet(() -> cause(aborted, reason));
         String remedy =
                 expected != null && expected > 0 && expected == reportedCalls(aborted) ? REPEAT : " " + CALLS_DISCARDED;
-        if (cause.startsWith(CallCount.MISMATCH_PREFIX)) {
+        if (AbortPrefix.CALL_COUNT.isAtStartOf(cause)) {
             remedy = cause.endsWith(CallCount.WRITES_REMAIN) ? CHECK_WRITES : " " + CALLS_DISCARDED;
-        } else if (cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX)) {
-            cause = ReceiptsHeader.MISMATCH_PREFIX + "a service holds writes of a call that failed, was repeated or was"
-                    + " lost, and cannot separate them from those of the other calls";
-        } else if (detail.startsWith(REFUSED)) {
+        } else if (AbortPrefix.LOST_CALL.isAtStartOf(cause)) {
+            cause = AbortPrefix.LOST_CALL.format("a service holds writes of a call that failed, was repeated or was"
+                    + " lost, and cannot separate them from those of the other calls");
+        } else if (refusal.isPresent()) {
             cause = "A service refused: " + cause;
             remedy = " " + CALLS_DISCARDED + " A new transaction can succeed only if that cause has passed.";
         } else if (reason == AbortReason.VOTE_REFUSED && aborted.timeline().isSummary()) {
@@ -91,19 +92,20 @@ final class AbortProblems {
 
     private static String deadlineOf(GlobalTransaction aborted) {
         String detail = AbortCauses.detailOf(aborted, AbortReason.DEADLINE_PASSED);
-        int silence = detail.indexOf(HeartbeatTerms.SILENT_PREFIX);
-        return silence < 0 ? "Its deadline had passed" : detail.substring(silence);
+        return AbortPrefix.INITIATOR_SILENT.find(detail).orElse("Its deadline had passed");
     }
 
     /** Includes the cause, by which a client knows whether the work can be retried. A mismatch of receipts keeps its prefix. */
     private static String refusalOf(GlobalTransaction aborted) {
-        String detail = AbortCauses.detailOf(aborted, AbortReason.VOTE_REFUSED);
         String refuser = subject(AbortCauses.refusingParticipants(aborted));
-        if (!detail.startsWith(REFUSED)) {
-            return refuser + " refused";
-        }
-        String cause = detail.substring(REFUSED.length());
-        return cause.startsWith(ReceiptsHeader.MISMATCH_PREFIX) ? cause : refuser + " refused (" + cause + ")";
+        return refusalText(aborted, AbortReason.VOTE_REFUSED)
+                .map(cause -> AbortPrefix.LOST_CALL.isAtStartOf(cause) ? cause : refuser + " refused (" + cause + ")")
+                .orElse(refuser + " refused");
+    }
+
+    /** Returns the stored cause of a refusal; empty for another reason, and for a summary. */
+    private static Optional<String> refusalText(GlobalTransaction aborted, AbortReason reason) {
+        return AbortPrefix.VOTE_REFUSED.parse(AbortCauses.detailOf(aborted, reason));
     }
 
     private static String subject(String participants) {

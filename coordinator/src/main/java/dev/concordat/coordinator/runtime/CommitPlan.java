@@ -13,6 +13,7 @@ import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,7 +218,7 @@ final class CommitPlan {
                         unanimous.details().get(branch));
                 if (mismatch.isPresent()) {
                     return new RoundResult.Failed(
-                            AbortReason.VOTE_REFUSED, ReceiptsHeader.MISMATCH_PREFIX + mismatch.get(), votes);
+                            AbortReason.VOTE_REFUSED, AbortPrefix.LOST_CALL.format(mismatch.get()), votes);
                 }
             }
         }

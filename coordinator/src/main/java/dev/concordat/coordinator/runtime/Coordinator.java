@@ -17,6 +17,7 @@ import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * the caller should retry with the same content.
  */
 public final class Coordinator {
-
-    private static final String DEADLOCK_PREFIX = AbortReason.DEADLOCK.wireName() + ": ";
-    private static final String REQUESTED_PREFIX = AbortReason.REQUESTED.wireName() + ": ";
 
     private final LogAccess log;
     private final Origins origins;
@@ -266,10 +264,8 @@ public final class Coordinator {
         @Nullable String operator = ownerStamping.nameIfWritable(requester.operator());
         // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
         // cluster.
-        String cycle = text != null
-                        && text.startsWith(DEADLOCK_PREFIX)
-                        && log.applied().nodes().level() >= FeatureLevels.LOCKS
-                ? text.substring(DEADLOCK_PREFIX.length())
+        String cycle = log.applied().nodes().level() >= FeatureLevels.LOCKS
+                ? AbortPrefix.DEADLOCK.parse(text).orElse(null)
                 : null;
         return log.apply(new Command.DecideAbort(
                 id,
@@ -284,7 +280,7 @@ public final class Coordinator {
 
     /** A starter begins its text with its own reason. The timeline already has that one. */
     private static @Nullable String withoutRequestedPrefix(@Nullable String text) {
-        return text != null && text.startsWith(REQUESTED_PREFIX) ? text.substring(REQUESTED_PREFIX.length()) : text;
+        return AbortPrefix.REQUESTED.parse(text).orElse(text);
     }
 
     /** Returns the source of the origins that commands may carry. */

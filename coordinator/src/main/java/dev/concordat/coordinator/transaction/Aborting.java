@@ -2,6 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
+import dev.concordat.protocol.internal.AbortPrefix;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction whose decision is abort, with at least one branch that has not acknowledged it. */
@@ -16,7 +17,7 @@ public record Aborting(Header header, AbortReason reason, LogTime decidedAt, Bra
 
     static Decided decide(
             Header header, AbortReason reason, @Nullable String text, Branches branches, Timeline before, LogTime now) {
-        String detail = text == null ? reason.wireName() : reason.wireName() + ": " + text;
+        String detail = AbortPrefix.of(reason).format(text);
         Timeline timeline = before.plus(now, TransactionEvent.Kind.ABORT_DECIDED, detail);
         if (branches.anyOpen()) {
             return new Aborting(header, reason, now, branches, timeline);

@@ -1,7 +1,7 @@
 package dev.concordat.participant;
 
-import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.AbortPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,8 @@ public class GlobalTransactionAbortedException extends GlobalTransactionExceptio
                     "participant-unreachable",
                     "prepare-timeout",
                     "in-doubt-inquiry" -> true;
-            case "vote-refused" -> String.valueOf(getMessage()).contains(AbortCause.SERIALIZATION_FAILURE);
+            case "vote-refused" ->
+                AbortPrefix.SERIALIZATION_FAILURE.find(getMessage()).isPresent();
             default -> false;
         };
     }

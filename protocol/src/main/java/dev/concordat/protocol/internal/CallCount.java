@@ -9,7 +9,7 @@ public final class CallCount {
     public static final int MAX = 1_000;
 
     /** The start of the text of an abort for a wrong count, because the log has no reason of that name. */
-    public static final String MISMATCH_PREFIX = "call-count: ";
+    public static final String MISMATCH_PREFIX = AbortPrefix.CALL_COUNT.format("");
 
     /** The detail of the response to a commit that lacks the count. It omits the reported number, which proves nothing if copied. */
     public static final String MISSING =
@@ -25,14 +25,14 @@ public final class CallCount {
 
     /** Returns the text of the abort for a wrong count. The console reads both numbers from its first sentence. */
     public static String mismatch(int expected, int reported) {
-        return MISMATCH_PREFIX + "the commit expects " + expected + (expected == 1 ? " call" : " calls")
+        return AbortPrefix.CALL_COUNT.format("the commit expects " + expected + (expected == 1 ? " call" : " calls")
                 + ", but the services have reported " + reported + ". "
                 + (reported > expected
                         ? "A call was repeated, or succeeded without being counted, for example after a timeout"
                         : "A call has failed or has not ended, or did not participate: its service lacks the starter, it"
                                 + " lacked the header " + TransactionHeader.NAME
                                 + ", or a cache responded. A call without the"
-                                + " starter or the header has committed on its own, and " + WRITES_REMAIN);
+                                + " starter or the header has committed on its own, and " + WRITES_REMAIN));
     }
 
     /** Returns the detail of the response to a repeated commit with another count. */

@@ -18,7 +18,7 @@ public record HeartbeatTerms(Duration timeout, int nodes) {
     public static final String PROPERTY = "concordat.heartbeat-timeout";
 
     /** How the text of an abort for silence begins. */
-    public static final String SILENT_PREFIX = "initiator-silent: ";
+    public static final String SILENT_PREFIX = AbortPrefix.INITIATOR_SILENT.format("");
 
     /** Covers the wait for the first heartbeat, and the time that the leader needs to notice a failed node. */
     public static final Duration MIN_TIMEOUT = Duration.ofSeconds(3);
@@ -73,7 +73,7 @@ public record HeartbeatTerms(Duration timeout, int nodes) {
     /** Returns the text of an abort for silence. */
     public String describeSilence() {
         long millis = timeout.toMillis();
-        return SILENT_PREFIX + "its initiator sent no heartbeat for "
-                + (millis % 1_000 == 0 ? millis / 1_000 + " s" : millis + " ms") + " (" + PROPERTY + ")";
+        return AbortPrefix.INITIATOR_SILENT.format("its initiator sent no heartbeat for "
+                + (millis % 1_000 == 0 ? millis / 1_000 + " s" : millis + " ms") + " (" + PROPERTY + ")");
     }
 }

@@ -18,10 +18,10 @@ public final class ReceiptsHeader {
     public static final String NAME = "Concordat-Receipts";
 
     /** The abort reason that an initiator reports for a mismatch. */
-    public static final String MISMATCH_REASON = "lost-call";
+    public static final String MISMATCH_REASON = AbortPrefix.LOST_CALL.code();
 
     /** The start of the text of such an abort, because the log has no reason of that name. */
-    public static final String MISMATCH_PREFIX = MISMATCH_REASON + ": ";
+    public static final String MISMATCH_PREFIX = AbortPrefix.LOST_CALL.format("");
 
     private static final HexFormat HEX = HexFormat.of();
     private static final int DIGITS = 16;

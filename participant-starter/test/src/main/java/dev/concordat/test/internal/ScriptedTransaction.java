@@ -15,6 +15,7 @@ import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.OutcomeMarker;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.test.CallerTransaction;
@@ -154,8 +155,8 @@ final class ScriptedTransaction implements CallerTransaction {
                     .commit(id, new CommitRequest(null, requests(), null), receipts.totals(heldBranches()))
                     .reason();
             transactions.cause(id).ifPresent(text -> {
-                String mismatch = text.substring(ReceiptsHeader.MISMATCH_PREFIX.length());
-                throw new GlobalTransactionAbortedException(id, ReceiptsHeader.MISMATCH_REASON, mismatch, null);
+                String mismatch = AbortPrefix.LOST_CALL.parse(text).orElse(text);
+                throw new GlobalTransactionAbortedException(id, AbortPrefix.LOST_CALL.code(), mismatch, null);
             });
             if (reason != null) {
                 throw new GlobalTransactionAbortedException(

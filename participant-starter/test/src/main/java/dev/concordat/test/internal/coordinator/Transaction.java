@@ -9,10 +9,10 @@ import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.CallCount;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OutcomeMarker;
-import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -189,7 +189,7 @@ final class Transaction {
         return branches.values().stream()
                 .flatMap(branch -> branch.findMismatch(totals).stream())
                 .findFirst()
-                .map(ReceiptsHeader.MISMATCH_PREFIX::concat);
+                .map(AbortPrefix.LOST_CALL::format);
     }
 
     /** Records why the transaction is about to be aborted, unless it is decided. */

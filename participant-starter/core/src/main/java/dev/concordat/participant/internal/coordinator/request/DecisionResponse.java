@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.coordinator.request;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ProblemType;
-import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.protocol.internal.AbortPrefix;
 
 /**
  * A coordinator's response to a commit or abort request, as defined in contract.md 2.
@@ -32,10 +32,11 @@ public record DecisionResponse(int status, String type, String transactionStatus
         }
         String slug = ProblemType.slugOf(type);
         if (status == CONFLICT && slug.equals("transaction-aborted")) {
-            return detail.startsWith(ReceiptsHeader.MISMATCH_PREFIX)
-                    ? new CommitReply.Aborted(
-                            ReceiptsHeader.MISMATCH_REASON, detail.substring(ReceiptsHeader.MISMATCH_PREFIX.length()))
-                    : new CommitReply.Aborted(reason.isEmpty() ? "unknown" : reason, detail.isEmpty() ? null : detail);
+            return AbortPrefix.LOST_CALL
+                    .parse(detail)
+                    .map(mismatch -> new CommitReply.Aborted(AbortPrefix.LOST_CALL.code(), mismatch))
+                    .orElseGet(() -> new CommitReply.Aborted(
+                            reason.isEmpty() ? "unknown" : reason, detail.isEmpty() ? null : detail));
         }
         if (status == CONFLICT && slug.equals("transaction-committed")) {
             return new CommitReply.Committed(false);

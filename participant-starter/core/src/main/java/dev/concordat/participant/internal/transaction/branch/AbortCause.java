@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.branch;
 
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.internal.AbortPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ public record AbortCause(
      * Marks the detail of a refusal that a retry can avoid. It is part of the text, which coordinators and services of any
      * version forward.
      */
-    public static final String SERIALIZATION_FAILURE = "serialization-failure: ";
+    public static final String SERIALIZATION_FAILURE = AbortPrefix.SERIALIZATION_FAILURE.format("");
 
     public AbortCause(String reason, String detail) {
         this(reason, detail, null);

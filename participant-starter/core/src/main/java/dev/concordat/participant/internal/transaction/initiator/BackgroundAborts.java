@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.AbortPrefix;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +62,9 @@ public final class BackgroundAborts {
                         .ifPresent(cluster -> queueAbort(
                                 cluster,
                                 scope,
-                                AbortCode.WRONG_CLUSTER.wireName() + ": the transaction belongs to cluster "
-                                        + scope.cluster().id(),
+                                new AbortPrefix(AbortCode.WRONG_CLUSTER.wireName())
+                                        .format("the transaction belongs to cluster "
+                                                + scope.cluster().id()),
                                 branches)));
     }
 

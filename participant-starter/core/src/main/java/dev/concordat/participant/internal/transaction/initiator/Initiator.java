@@ -25,6 +25,7 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,6 @@ public final class Initiator {
     private static final Logger LOG = LoggerFactory.getLogger(Initiator.class);
 
     private static final int MAX_REASON_LENGTH = 500;
-    private static final Pattern CODE = Pattern.compile("[a-z-]+: ");
     private static final CommitReply NO_REPLY = new CommitReply.Unknown("the request failed with an exception");
 
     private final Clusters clusters;
@@ -349,9 +348,8 @@ public final class Initiator {
     /** A coordinator itself prefixes {@code requested}. It stays only before an application's text that looks like a code. */
     private static String recordedReason(BranchScope scope, AbortCause cause, @Nullable Throwable thrown) {
         String sentence = scope.failures().explain(cause, thrown);
-        boolean bare = cause.is(AbortCode.REQUESTED)
-                && !sentence.isBlank()
-                && !CODE.matcher(sentence).lookingAt();
-        return AbortCause.oneLine(bare ? sentence : cause.reason() + ": " + sentence, MAX_REASON_LENGTH);
+        boolean bare = cause.is(AbortCode.REQUESTED) && !sentence.isBlank() && !AbortPrefix.startsWithAny(sentence);
+        return AbortCause.oneLine(
+                bare ? sentence : new AbortPrefix(cause.reason()).format(sentence), MAX_REASON_LENGTH);
     }
 }
