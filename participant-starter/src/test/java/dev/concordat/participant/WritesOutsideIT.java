@@ -3,6 +3,7 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
@@ -90,7 +91,7 @@ class WritesOutsideIT {
                     .hasSize(2)
                     .last()
                     .asString()
-                    .contains("concordat.strict=true rejects", "Notes.write(Notes.java:");
+                    .contains(Recommended.STRICT + " rejects", "Notes.write(Notes.java:");
         } finally {
             pool.shutdown();
         }

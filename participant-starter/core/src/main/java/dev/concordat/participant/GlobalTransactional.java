@@ -9,8 +9,9 @@ import java.lang.annotation.Target;
 
 /**
  * Runs a method, or each public method of a class, in a distributed transaction. The local transactions of this service
- * and of the services that it calls commit together or not at all. With {@code concordat.single-transaction}, every
- * statement joins and any exception aborts. Without it, writes need {@code @Transactional}.
+ * and of the services that it calls commit together or not at all. Set {@code concordat.defaults}, which turns on
+ * {@code concordat.single-transaction}: every statement then joins, and any exception aborts. While that property is off,
+ * writes need {@code @Transactional}.
  *
  * <p>Add it beside {@code @Transactional}, and that transaction extends to the services that it calls. It begins no local
  * transaction itself, so without {@code @Transactional} JPA does not save changed entities. A method that only calls other

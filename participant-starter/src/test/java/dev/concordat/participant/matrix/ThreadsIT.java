@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.StrayThreadException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OpenTasks;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -562,7 +563,7 @@ class ThreadsIT {
             assertThat(matrix.settledRows()).containsExactly("late", "late");
             assertThat(output.getAll()
                             .lines()
-                            .filter(line -> line.contains("concordat.single-transaction=true at the initiator")))
+                            .filter(line -> line.contains(Recommended.SINGLE_TRANSACTION + " at the initiator")))
                     .hasSize(3)
                     .anyMatch(line -> line.contains("work was refused"))
                     .anyMatch(line -> line.contains("a task failed"))

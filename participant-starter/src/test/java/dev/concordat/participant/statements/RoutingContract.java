@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
@@ -270,7 +271,7 @@ abstract class RoutingContract {
 
         early.call(() -> names(service.jdbc));
         early.call(() -> names(service.jdbc));
-        assertThat(output).containsOnlyOnce("has prepared a write").contains("concordat.single-transaction=true");
+        assertThat(output).containsOnlyOnce("has prepared a write").contains(Recommended.SINGLE_TRANSACTION);
 
         early.call(() -> addInTransaction("main", "main", "b"));
         assertThat(output.getOut().lines().filter(line -> line.contains("has prepared a write")))

@@ -120,7 +120,7 @@ class CallEndingsIT {
                     .singleElement()
                     .asString()
                     .startsWith("0 rows");
-            assertThat(lenient.process().log()).content().contains("abort-on-undone-call=true", "/THROWS");
+            assertThat(lenient.process().log()).content().contains("abort-on-undone-call=false) aborts", "/THROWS");
             assertThat(violations(boot4, lenient, CallEndingsIT::isSimple)).isEmpty();
         }
     }

@@ -56,7 +56,7 @@ class RocketMqSettingsIT {
             assertThat(output)
                     .containsOnlyOnce("bypass the outbox")
                     .contains(
-                            "concordat.outbox.rocketmq=true",
+                            "concordat.defaults=2027-3 (without concordat.outbox.rocketmq=false)",
                             "bean=rocketMQTemplate, caller=" + getClass().getName());
         }
     }

@@ -1,6 +1,7 @@
 package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.participant.internal.detection.BrokerCall;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
@@ -38,8 +39,8 @@ public final class DirectSends {
             LOG.warn(
                     "Messages that this call sends bypass the outbox, and are published even if the global transaction aborts."
                             + " Send through a KafkaTemplate, RabbitTemplate or JmsTemplate bean, or give up atomicity by"
-                            + " sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)."
-                            + " concordat.strict=true rejects this, client={}, bean={}, caller={}",
+                            + " sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED). "
+                            + Recommended.STRICT + " rejects this, client={}, bean={}, caller={}",
                     client,
                     bean,
                     caller);

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
@@ -147,8 +148,8 @@ public final class Outbox {
         if (transaction == null && SendingTransaction.isUntracked() && warnedOfUntracked.tryAcquire()) {
             LOG.warn(
                     "A message was sent under a JmsTransactionManager or RabbitTransactionManager that is not a bean, so that"
-                            + " manager's rollback does not withhold it. Declare the manager as a bean."
-                            + " concordat.strict=true rejects this, transaction={}",
+                            + " manager's rollback does not withhold it. Declare the manager as a bean. "
+                            + Recommended.STRICT + " rejects this, transaction={}",
                     scope.transaction());
         }
         return transaction == null

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.Channels;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.detection.Callers;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.util.HashSet;
 import java.util.Map;
@@ -93,8 +94,8 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
                 }
                 LOG.warn(
                         "StreamBridge sends to this destination bypass the outbox, and are published even if a global transaction aborts."
-                                + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync."
-                                + " concordat.strict=true rejects this, binder={}, destination={}",
+                                + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync. "
+                                + Recommended.STRICT + " rejects this, binder={}, destination={}",
                         name,
                         destination);
             }

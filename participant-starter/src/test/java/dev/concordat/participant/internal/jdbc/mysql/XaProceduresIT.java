@@ -205,7 +205,7 @@ class XaProceduresIT {
 
             assertThat(lenient.notes()).containsExactly("a", "b");
             assertThat(output)
-                    .containsOnlyOnce("abort-on-ignored-rollback=true")
+                    .containsOnlyOnce("abort-on-ignored-rollback=false)")
                     .contains("procedures=books");
         }
     }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.adapter.dubbo;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.support.OptOut;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
@@ -68,7 +69,7 @@ final class DubboConsumer {
         if (!propagates(scope) && warned.tryAcquire(target.toString())) {
             LOG.warn(
                     "A Dubbo call in a global transaction is not atomic: its writes stay when the transaction aborts."
-                            + " Set concordat.single-transaction=true, or add the interface to"
+                            + " Set " + Recommended.SINGLE_TRANSACTION + ", or add the interface to"
                             + " concordat.propagation.excluded-hosts, method={}",
                     target);
         }

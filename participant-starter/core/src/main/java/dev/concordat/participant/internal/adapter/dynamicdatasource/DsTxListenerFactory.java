@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.dynamicdatasource;
 import com.baomidou.dynamic.datasource.annotation.DsTxEventListener;
 import com.baomidou.dynamic.datasource.tx.DsTxEventListenerFactory;
 import com.baomidou.dynamic.datasource.tx.DsTxListenerMethodAdapter;
+import dev.concordat.participant.internal.support.Recommended;
 import java.lang.reflect.Method;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ public final class DsTxListenerFactory implements EventListenerFactory, Ordered 
         if (!singleTransaction) {
             LOG.warn(
                     "A @DsTxEventListener runs when its local transaction ends, even if the global one aborts later."
-                            + " Set concordat.single-transaction=true in every service, method={}",
+                            + " Set " + Recommended.SINGLE_TRANSACTION + " in every service, method={}",
                     ClassUtils.getQualifiedMethodName(method));
         }
         return new DsTxListenerMethodAdapter(beanName, type, method) {

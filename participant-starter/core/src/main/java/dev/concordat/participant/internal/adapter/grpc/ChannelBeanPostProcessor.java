@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.grpc;
 
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import io.grpc.CallOptions;
@@ -42,8 +43,8 @@ public final class ChannelBeanPostProcessor implements BeanPostProcessor, Priori
                 || Modifier.isPublic(bean.getClass().getModifiers())) {
             if (!mode.strict()) {
                 LOG.warn(
-                        "A custom gRPC channel propagates global transactions only if it uses GrpcClientPropagation."
-                                + " concordat.strict=true rejects it otherwise, bean={}",
+                        "A custom gRPC channel propagates global transactions only if it uses GrpcClientPropagation. "
+                                + Recommended.STRICT + " rejects it otherwise, bean={}",
                         name);
             } else if (!propagates(channel)) {
                 throw new IllegalStateException(

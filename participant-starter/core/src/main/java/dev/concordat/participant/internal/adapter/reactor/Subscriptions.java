@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.reactor;
 import dev.concordat.participant.internal.detection.ReactorCaller;
 import dev.concordat.participant.internal.detection.ReactorCaller.Kind;
 import dev.concordat.participant.internal.support.OptOut;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.BranchScope.Binding;
@@ -160,7 +161,8 @@ final class Subscriptions {
         if (WARNED.tryAcquire(site)) {
             LOG.warn(
                     "A global transaction calls subscribe() and does not wait, so the pipeline's work on other threads is"
-                            + " independent and not atomic. Call block(), set concordat.strict=true, or subscribe in "
+                            + " independent and not atomic. Call block(), set " + Recommended.STRICT
+                            + ", or subscribe in "
                             + OptOut.METHOD + ", at={}",
                     site);
         }

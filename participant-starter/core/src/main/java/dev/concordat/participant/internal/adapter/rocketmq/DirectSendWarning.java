@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.rocketmq;
 
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -45,10 +46,11 @@ final class DirectSendWarning implements MethodInterceptor {
         if (callers.tryAcquire(caller)) {
             LOG.warn(
                     "RocketMQ messages that this call sends bypass the outbox, and are published even if the global transaction"
-                            + " aborts. Send through a RocketMQTemplate bean, with dev.concordat:concordat-outbox and"
-                            + " concordat.outbox.rocketmq=true, or give up atomicity by sending in another bean's method with"
+                            + " aborts. Send through a RocketMQTemplate bean, with dev.concordat:concordat-outbox and "
+                            + Recommended.forFlag("concordat.outbox.rocketmq")
+                            + ", or give up atomicity by sending in another bean's method with"
                             + " @GlobalTransactional(propagation = NOT_SUPPORTED)."
-                            + " With that dependency and property, concordat.strict=true rejects a direct send,"
+                            + " With that dependency and configuration, strict mode rejects a direct send,"
                             + " bean={}, caller={}",
                     bean,
                     caller);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.springweb;
 
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
@@ -119,8 +120,8 @@ final class RestoredCalls {
             LOG.warn(
                     "A client whose interceptors were replaced calls a host that is in neither"
                             + " concordat.propagation.hosts nor concordat.propagation.excluded-hosts, so its writes are not"
-                            + " atomic. Add it to the first if it has the starter, and otherwise to the second. With"
-                            + " concordat.defaults 2027-2 or later, a service with the starter rejects those writes, host={}",
+                            + " atomic. Add it to the first if it has the starter, and otherwise to the second. With "
+                            + Recommended.DEFAULTS + ", a service with the starter rejects those writes, host={}",
                     host);
         }
     }
@@ -130,7 +131,7 @@ final class RestoredCalls {
             LOG.warn(
                     "A server on a listed host responded without Concordat-Branches, so it does not participate and its"
                             + " writes are not atomic. Add the starter there, or add it to"
-                            + " concordat.propagation.excluded-hosts. With concordat.defaults 2027-2 or later, the"
+                            + " concordat.propagation.excluded-hosts. With " + Recommended.DEFAULTS + ", the"
                             + " transaction aborts, target={}",
                     CallTarget.of(address));
         }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.feature.tcc;
 
+import dev.concordat.participant.internal.support.Recommended;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,9 @@ public record HandlerResults(boolean retriesOnFalse) {
                 .filter(handler -> !ClassUtils.isVoidType(handler.getReturnType()))
                 .filter(handler -> !retriesOnFalse || !ClassUtils.isAssignable(boolean.class, handler.getReturnType()))
                 .forEach(handler -> LOG.warn(
-                        "The result of a TCC or saga handler is ignored. Throw an exception to request a retry, or set"
-                                + " concordat.single-transaction=true, with which false requests one, handler={}, returns={}",
+                        "The result of a TCC or saga handler is ignored. Throw an exception to request a retry, or set "
+                                + Recommended.SINGLE_TRANSACTION
+                                + ", with which false requests one, handler={}, returns={}",
                         ClassUtils.getQualifiedMethodName(handler),
                         handler.getReturnType().getSimpleName()));
     }
@@ -40,7 +42,7 @@ public record HandlerResults(boolean retriesOnFalse) {
         }
         LOG.warn(
                 "A TCC or saga handler returned false, and its branch is finished without a retry. Throw an exception to"
-                        + " request one, or set concordat.single-transaction=true, handler={}",
+                        + " request one, or set " + Recommended.SINGLE_TRANSACTION + ", handler={}",
                 name);
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.reflect.Method;
@@ -79,8 +80,8 @@ public final class TccMethods {
                     "Let the bean's definition name its class, or add @Lazy(false).");
             mode.warnOrFail(
                     () -> LOG.warn(
-                            "A TCC bean is created late."
-                                    + " concordat.strict=true rejects this, problem={}, remedy={}",
+                            "A TCC bean is created late. " + Recommended.STRICT
+                                    + " rejects this, problem={}, remedy={}",
                             late.getMessage(),
                             late.remedy()),
                     () -> late);

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -134,8 +135,8 @@ public final class OutsideWrites {
         String inTask = IN_TASK + site;
         if (!warned.hasWarned(inTask) && strictModeRejects.getAsBoolean() && warned.tryAcquire(inTask)) {
             LOG.warn(
-                    "A write outside of any global transaction is committed independently."
-                            + " concordat.strict=true rejects it, because its task has no transaction context. "
+                    "A write outside of any global transaction is committed independently. "
+                            + Recommended.STRICT + " rejects it, because its task has no transaction context. "
                             + ContextlessWork.REMEDY + ", at={}, thread={}",
                     site,
                     Thread.currentThread().getName());

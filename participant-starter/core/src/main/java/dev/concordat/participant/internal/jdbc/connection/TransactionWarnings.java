@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import java.util.function.LongSupplier;
@@ -25,7 +26,8 @@ final class TransactionWarnings {
         String site = sites.find();
         if (warned.tryAcquire("conversation " + site)) {
             LOG.warn(
-                    "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), or set concordat.single-transaction=true at the initiator, at={}",
+                    "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), or set "
+                            + Recommended.SINGLE_TRANSACTION + " at the initiator, at={}",
                     site);
         }
     }
@@ -36,7 +38,8 @@ final class TransactionWarnings {
         if (warned.tryAcquire("prepared " + site)) {
             LOG.warn(
                     "A global transaction returns to a database in which it has prepared a write, which it can neither see nor"
-                            + " change. Set concordat.single-transaction=true in the service that begins it, at={}",
+                            + " change. Set " + Recommended.SINGLE_TRANSACTION
+                            + " in the service that begins it, at={}",
                     site);
         }
     }

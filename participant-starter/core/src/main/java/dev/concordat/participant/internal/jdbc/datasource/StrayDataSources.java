@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -70,8 +71,8 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                         DataSourceChain.leaves(name, dataSource).values())) {
             LOG.warn(
                     "An embedded database was created before the starter could wrap it, so writes to it"
-                            + " during global transactions are neither enlisted nor rejected."
-                            + " concordat.strict=true rejects this, dataSource={}",
+                            + " during global transactions are neither enlisted nor rejected. "
+                            + Recommended.STRICT + " rejects this, dataSource={}",
                     name);
         } else if (!returnsEnlistingConnections(name, dataSource)) {
             throw new InvalidSettingException(
@@ -99,8 +100,8 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                 if (!covered && !mode.strict() && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
                     LOG.warn(
                             "A bean uses an embedded database that is not a bean, so writes to it during"
-                                    + " global transactions are neither enlisted nor rejected."
-                                    + " concordat.strict=true rejects this, bean={}",
+                                    + " global transactions are neither enlisted nor rejected. "
+                                    + Recommended.STRICT + " rejects this, bean={}",
                             name);
                     continue;
                 }

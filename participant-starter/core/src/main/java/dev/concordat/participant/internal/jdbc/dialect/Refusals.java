@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -30,7 +31,8 @@ public final class Refusals {
     private static String joiningAdvice() {
         TransactionRules rules = BranchScope.current().map(BranchScope::rules).orElse(null);
         if (rules == null || !rules.singleTransaction()) {
-            return "or set concordat.single-transaction=true in the service that begins the transaction (without prepare = ON_RETURN), ";
+            return "or set " + Recommended.SINGLE_TRANSACTION
+                    + " in the service that begins the transaction, and begin it without prepare = ON_RETURN, ";
         }
         return rules.joinsEveryStatement() ? "" : "or begin the transaction without prepare = ON_RETURN, ";
     }

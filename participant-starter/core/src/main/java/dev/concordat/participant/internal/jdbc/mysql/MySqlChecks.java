@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.internal.MySqlReplication;
@@ -111,7 +112,8 @@ final class MySqlChecks implements DatabaseChecks {
                 .filter(xid -> !database.isMariaDb() && warnedOfFormat.tryAcquire())
                 .ifPresent(xid -> LOG.warn(
                         "The MySQL server has XA transactions with another format id, so its crash recovery can lose prepared"
-                                + " branches. Upgrade every service on this server, set concordat.participant.padded-xa-names=true"
+                                + " branches. Upgrade every service on this server, set "
+                                + Recommended.forFlag("concordat.participant.padded-xa-names")
                                 + " in each, and then run FLUSH BINARY LOGS, database={}, formatId={}",
                         database.schema(),
                         xid.format()));

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.detection.CallSites;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import java.util.List;
 import org.slf4j.Logger;
@@ -30,7 +31,8 @@ final class XaWarnings {
         if (warned.tryAcquire("rollback " + procedures)) {
             LOG.warn(
                     "A branch is kept although " + MySqlRefusals.IGNORED_ROLLBACK
-                            + ". To abort such transactions, set concordat.participant.abort-on-ignored-rollback=true,"
+                            + ". To abort such transactions, set "
+                            + Recommended.forFlag("concordat.participant.abort-on-ignored-rollback") + ","
                             + " transaction={}, procedures={}",
                     key.transaction(),
                     procedures);

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.spring.annotation;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.CallerState;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
@@ -101,8 +102,8 @@ final class AnnotationConflicts {
 
     private static void warn(Conflict conflict) {
         LOG.warn(
-                "A @GlobalTransactional cannot work as declared."
-                        + " concordat.strict=true rejects this, at={}, problem={}",
+                "A @GlobalTransactional cannot work as declared. " + Recommended.STRICT
+                        + " rejects this, at={}, problem={}",
                 conflict.location,
                 conflict.problem);
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.annotation;
 
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -114,8 +115,8 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
         } catch (InvalidSettingException e) {
             mode.warnOrFail(
                     () -> LOG.warn(
-                            "An annotation has no effect."
-                                    + " concordat.strict=true rejects this, problem={}, remedy={}",
+                            "An annotation has no effect. " + Recommended.STRICT
+                                    + " rejects this, problem={}, remedy={}",
                             e.getMessage(),
                             e.remedy()),
                     () -> e);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.report;
 
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.Recommended;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -46,8 +47,8 @@ public final class UnsupportedParts implements Participation.Source, SmartInitia
         Finding finding = new Finding(part, bean);
         if (findings.add(finding) && !excluded.contains(bean)) {
             LOG.warn(
-                    "A bean is not supported in global transactions. With concordat.single-transaction,"
-                            + " concordat.strict=true rejects it, kind={}, bean={}, problem={}, exclusion={}",
+                    "A bean is not supported in global transactions. " + Recommended.DEFAULTS
+                            + " (without concordat.single-transaction=false or concordat.strict=false) rejects it, kind={}, bean={}, problem={}, exclusion={}",
                     part.kind(),
                     bean,
                     part.problem(),

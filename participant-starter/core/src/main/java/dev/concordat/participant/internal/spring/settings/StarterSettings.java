@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.spring.settings;
 
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
 import org.slf4j.Logger;
@@ -16,6 +17,7 @@ public final class StarterSettings {
     private static final Logger LOG = LoggerFactory.getLogger(StarterSettings.class);
     private static final String ENABLED = "concordat.enabled";
     private static final String DISCOVERY_TYPE = "concordat.discovery.type";
+    private static final String SINGLE_TRANSACTION = "concordat.single-transaction";
 
     private StarterSettings() {}
 
@@ -31,6 +33,20 @@ public final class StarterSettings {
             LOG.warn("A property needs attention, problem={}", problem);
         }
         checkPrepare(environment);
+        checkDefaults(environment);
+    }
+
+    /** Every set has a value for the property, so it is absent only if the application has chosen neither. */
+    private static void checkDefaults(ConfigurableEnvironment environment) {
+        if (Defaults.get(environment, SINGLE_TRANSACTION, String.class)
+                .orElse("")
+                .isBlank()) {
+            LOG.warn(
+                    "concordat.defaults is not set, so this service has the oldest behaviour instead of the recommended one. Set "
+                            + Recommended.DEFAULTS
+                            + "; in an existing service, read the upgrade notes first. To keep the"
+                            + " present behaviour without this warning, set " + SINGLE_TRANSACTION + "=false");
+        }
     }
 
     private static void checkPrepare(ConfigurableEnvironment environment) {
@@ -38,7 +54,7 @@ public final class StarterSettings {
                 Binder.get(environment).bind("concordat.prepare", String.class).orElse(null);
         if (prepare != null
                 && prepare.strip().matches("(?i)on[-_]?return")
-                && Defaults.isSet(environment, "concordat.single-transaction")) {
+                && Defaults.isSet(environment, SINGLE_TRANSACTION)) {
             LOG.warn(
                     "A property needs attention, problem={}",
                     "concordat.prepare=on-return is ignored, because concordat.single-transaction is true. Remove it,"

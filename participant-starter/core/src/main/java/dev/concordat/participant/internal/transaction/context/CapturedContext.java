@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.TaskSites;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
@@ -265,8 +266,8 @@ public final class CapturedContext {
         if (!participated && !scope.policy().strict()) {
             LOG.warn(
                     "A task on another thread failed before it joined its global"
-                            + " transaction, which continues without it."
-                            + " concordat.strict=true aborts the transaction, transaction={}, from={}",
+                            + " transaction, which continues without it. "
+                            + Recommended.STRICT + " aborts the transaction, transaction={}, from={}",
                     scope.transaction(),
                     callSite,
                     failure);

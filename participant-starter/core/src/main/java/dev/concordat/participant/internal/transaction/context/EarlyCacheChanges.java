@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.support.OptOut;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -46,17 +47,17 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
         String name = method.getDeclaringClass().getName() + "." + method.getName();
         if (scope != null && scope.policy().strict()) {
             throw new IllegalTransactionStateException("concordat.strict=true rejects " + name
-                    + ", because it would change a cache before the global transaction is decided. Set"
-                    + " concordat.single-transaction=true at the initiator, change the cache in a"
+                    + ", because it would change a cache before the global transaction is decided. Set "
+                    + Recommended.SINGLE_TRANSACTION + " at the initiator, change the cache in a"
                     + " @TransactionalEventListener, or call it from " + OptOut.METHOD);
         }
         if (scope != null && logged.tryAcquire(method)) {
             LOG.warn(
                     "A method changes a cache before the global transaction is decided. Other callers"
                             + " can cache the old value again until then, and a cached value stays after an abort."
-                            + " Set concordat.single-transaction=true at the initiator, or change the cache in a"
+                            + " Set " + Recommended.SINGLE_TRANSACTION + " at the initiator, or change the cache in a"
                             + " @TransactionalEventListener."
-                            + " concordat.strict=true rejects this, method={}",
+                            + " Strict mode rejects this, method={}",
                     name);
         }
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.support.OptOut;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -205,7 +206,7 @@ public final class OpenTasks {
         if (WARNED.tryAcquire(task.callSite())) {
             LOG.warn(
                     "A global transaction calls toFuture() and does not wait, so the rest of the pipeline is independent and"
-                            + " not atomic. Wait for the future, cancel it, or set concordat.strict=true, at={}",
+                            + " not atomic. Wait for the future, cancel it, or set " + Recommended.STRICT + ", at={}",
                     task.callSite());
         }
     }

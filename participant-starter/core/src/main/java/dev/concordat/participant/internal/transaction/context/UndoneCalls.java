@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -37,8 +38,8 @@ public final class UndoneCalls {
         if (routes.tryAcquire(SEGMENT_WITH_ID.matcher(route).replaceAll("/"))) {
             LOG.warn(
                     "A call failed and its work was undone, but the caller received a success or a redirect, so the transaction"
-                            + " can commit without that work. " + remedy + ". " + PROPERTY
-                            + "=true aborts instead, route={}",
+                            + " can commit without that work. " + remedy + ". " + Recommended.forFlag(PROPERTY)
+                            + " aborts instead, route={}",
                     route);
         }
         return Optional.empty();

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.detection.RunningTask;
 import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.detection.TaskDeclaration;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Handover;
@@ -138,7 +139,7 @@ public final class ContextlessWork {
             LOG.warn(
                     "A task without a transaction context ran while a global transaction was open. If that"
                             + " transaction submitted it, its work is not atomic. " + REMEDY
-                            + ". concordat.strict=true rejects such work, work={}, at={}, thread={}",
+                            + ". " + Recommended.STRICT + " rejects such work, work={}, at={}, thread={}",
                     work,
                     site,
                     thread);

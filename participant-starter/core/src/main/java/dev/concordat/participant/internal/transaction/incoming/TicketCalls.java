@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.internal.coordinator.client.TicketClient;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.protocol.ParticipantName;
@@ -45,7 +46,7 @@ public final class TicketCalls {
                     "tickets-not-accepted",
                     "Plain REST callers are not accepted",
                     "this service accepts only the transactions of other services; nothing was done. Its owner can"
-                            + " allow yours with " + SETTING + "=true");
+                            + " allow yours with " + Recommended.forFlag(SETTING));
         }
         TicketContext context = parse(value);
         if (!awaitTurn()) {

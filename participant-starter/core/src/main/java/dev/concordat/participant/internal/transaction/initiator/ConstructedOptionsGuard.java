@@ -4,6 +4,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.detection.ConstructorUse;
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,7 +64,7 @@ final class ConstructedOptionsGuard {
                 .incrementAndGet();
         if (uses <= WARNINGS_PER_MINUTE) {
             LOG.warn(
-                    "GlobalTransactionOptions came from a constructor. concordat.strict=true rejects them. " + RISK
+                    "GlobalTransactionOptions came from a constructor. " + Recommended.STRICT + " rejects them. " + RISK
                             + REMEDY + ", name={}, omittingMoreThisMinute={}, executedAt={}, constructedAt={}",
                     options.name(),
                     uses == WARNINGS_PER_MINUTE,

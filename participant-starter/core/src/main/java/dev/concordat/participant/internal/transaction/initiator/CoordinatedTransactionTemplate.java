@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.detection.RunningTasks;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
@@ -228,7 +229,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 && warnedOfCommit.tryAcquire(rules.code().get())) {
             LOG.warn(
                     "A global transaction has committed although its method threw a checked exception. To abort instead,"
-                            + " add rollbackFor = Exception.class or set concordat.single-transaction=true. If the commit"
+                            + " add rollbackFor = Exception.class or set " + Recommended.SINGLE_TRANSACTION
+                            + ". If the commit"
                             + " is intended, list the exception in noRollbackFor, name={}, method={}, exception={},"
                             + " transaction={}",
                     rules.options().name(),

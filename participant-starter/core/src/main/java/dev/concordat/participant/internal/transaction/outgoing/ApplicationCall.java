@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class ApplicationCall {
         } else if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write))) {
             LOG.warn(
                     "One call has sent two different writes to the same path, and both will commit. If the second is a retry,"
-                            + " let interceptors retry only errors. concordat.strict=true aborts, target={}",
+                            + " let interceptors retry only errors. " + Recommended.STRICT + " aborts, target={}",
                     CallTarget.of(address));
         }
         writes.add(write);

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
@@ -163,7 +164,7 @@ public final class CallOpener {
             strictMode.warnOrFail(
                     () -> LOG.warn(
                             "Two requests share the branch of one call, so the first one's writes are rolled back. "
-                                    + remedy + ". concordat.strict=true rejects this, target={}",
+                                    + remedy + ". " + Recommended.STRICT + " rejects this, target={}",
                             CallTarget.of(address)),
                     () -> reject(
                             scope,
@@ -351,7 +352,8 @@ public final class CallOpener {
                             + (isStrict()
                                     ? "Until then, requests to it that may write are rejected"
                                     : "A service with a current starter rejects writes in these calls; the writes of any other"
-                                            + " service are not atomic. concordat.strict=true rejects the requests that may write")
+                                            + " service are not atomic. " + Recommended.STRICT
+                                            + " rejects the requests that may write")
                             + ", host={}",
                     callTarget.host().isEmpty() ? callTarget : callTarget.host());
         }

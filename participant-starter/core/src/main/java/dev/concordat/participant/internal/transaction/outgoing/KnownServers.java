@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.support.OptOut;
+import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import java.net.URI;
@@ -73,8 +74,8 @@ public final class KnownServers {
             LOG.warn(
                     "A server on a listed host responded without Concordat-Branches, so it does not participate and"
                             + " its writes are not atomic. Add a current starter there and let proxies forward the"
-                            + " header, or add it to concordat.propagation.excluded-hosts."
-                            + " concordat.strict=true rejects this, target={}",
+                            + " header, or add it to concordat.propagation.excluded-hosts. "
+                            + Recommended.STRICT + " rejects this, target={}",
                     CallTarget.of(address));
         }
     }
@@ -83,8 +84,8 @@ public final class KnownServers {
         if (warned.tryAcquire(key(address) + " " + cause.reason())) {
             LOG.warn(
                     "A call to a listed host is not enlisted. A service with a current starter rejects its writes; those"
-                            + " of any other service are not atomic."
-                            + " concordat.strict=true rejects calls to those, target={}, cause={}",
+                            + " of any other service are not atomic. "
+                            + Recommended.STRICT + " rejects calls to those, target={}, cause={}",
                     CallTarget.of(address),
                     cause.detail());
         }
@@ -95,7 +96,7 @@ public final class KnownServers {
             LOG.warn(
                     "A global transaction sent a message on a gRPC stream that was opened outside it, so the server's"
                             + " writes are not atomic. Write with unary calls, or send in "
-                            + OptOut.METHOD + ". concordat.strict=true rejects this, target={}",
+                            + OptOut.METHOD + ". " + Recommended.STRICT + " rejects this, target={}",
                     CallTarget.of(address));
         }
     }

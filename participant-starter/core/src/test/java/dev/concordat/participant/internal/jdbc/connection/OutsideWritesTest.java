@@ -137,7 +137,7 @@ class OutsideWritesTest {
                 .hasSize(4)
                 .last()
                 .asString()
-                .contains("concordat.strict=true rejects");
+                .contains("concordat.defaults=2027-3 (without concordat.strict=false) rejects");
     }
 
     @Test
@@ -150,7 +150,7 @@ class OutsideWritesTest {
                     server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> inTask);
         }
 
-        assertThat(output).contains("concordat.strict=true rejects");
+        assertThat(output).contains("concordat.defaults=2027-3 (without concordat.strict=false) rejects");
     }
 
     @Test
