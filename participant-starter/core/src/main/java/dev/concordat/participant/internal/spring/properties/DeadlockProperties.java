@@ -11,7 +11,7 @@ import org.springframework.core.env.Environment;
  *
  * @param mysqlDeadlockDetection Whether to report lock waits in MySQL and MariaDB, so that a deadlock ends before the lock
  *     timeout. Needs the PROCESS privilege, and on MySQL also SELECT on performance_schema.data_lock_waits. True with
- *     concordat.defaults=2027-2, except on MySQL before 8.0.40, 8.4.3 and 9.1, which the queries can stall.
+ *     concordat.defaults=2027-3, except on MySQL before 8.0.40, 8.4.3 and 9.1, which the queries can stall.
  */
 @ConfigurationProperties("concordat.participant")
 public record DeadlockProperties(@DefaultValue("false") boolean mysqlDeadlockDetection) {

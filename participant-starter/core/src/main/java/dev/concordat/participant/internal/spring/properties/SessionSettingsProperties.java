@@ -18,12 +18,12 @@ import org.springframework.core.env.Environment;
  * @param sessionSettings Custom settings of PostgreSQL (app.tenant) or user variables of MySQL (@tenant) that identify a tenant.
  *     Connections share a branch only if these have equal values. Required where the starter cannot see the SQL that sets them.
  * @param undeclaredSessionSettings How the start treats a DataSource that seems to need session-settings: allow, warn, or
- *     reject, which stops the start. With concordat.defaults 2027-2, it is reject. none is like allow, and without session-settings
+ *     reject, which stops the start. With concordat.defaults=2027-3, it is reject. none is like allow, and without session-settings
  *     also states that no aspect on a DataSource chooses a tenant, schema or role.
  * @param rejectUndeclaredBehindAspect Whether undeclared-session-settings=reject also stops the start if the DataSource is behind
- *     an aspect or another Spring AOP proxy. Otherwise that case logs a warning. With concordat.defaults 2027-3, it is true.
+ *     an aspect or another Spring AOP proxy. Otherwise that case logs a warning. With concordat.defaults=2027-3, it is true.
  * @param resetSettingsBetweenCalls Whether a custom setting or role that one call sets in a conversation on PostgreSQL is hidden
- *     from the other calls. Otherwise it lasts until the vote. With concordat.defaults 2027-2, it is true.
+ *     from the other calls. Otherwise it lasts until the vote. With concordat.defaults=2027-3, it is true.
  */
 @ConfigurationProperties("concordat.participant")
 public record SessionSettingsProperties(

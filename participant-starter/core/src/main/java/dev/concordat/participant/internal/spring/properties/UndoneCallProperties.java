@@ -10,7 +10,7 @@ import org.springframework.core.env.Environment;
  * The check that a caller and its callee agree on a call.
  *
  * @param abortOnUndoneCall Whether a transaction aborts if a call's work was undone but its caller receives a success, instead
- *     of logging a warning. True with concordat.defaults 2027-2.
+ *     of logging a warning. True with concordat.defaults=2027-3.
  */
 @ConfigurationProperties("concordat.propagation")
 public record UndoneCallProperties(@DefaultValue("false") boolean abortOnUndoneCall) {
