@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.Objects;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -24,9 +25,14 @@ import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.HttpEntity;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
@@ -37,6 +43,7 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** The supported HTTP clients, with their default pools and retries. The first five are request factories of a {@code RestClient}. */
@@ -55,9 +62,13 @@ enum Client {
     APACHE_ALONE,
     APACHE_ASYNC;
 
-    /** Sends a request without a body, and throws unless it succeeds. */
+    /** Sends a request, and throws unless it succeeds. */
     interface Sender {
-        void send(String method, URI url) throws Exception;
+        void send(String method, URI url, @Nullable String body) throws Exception;
+
+        default void send(String method, URI url) throws Exception {
+            send(method, url, null);
+        }
 
         default void post(String url) {
             try {
@@ -74,6 +85,9 @@ enum Client {
 
         @RequestLine("POST")
         void post(URI url);
+
+        @RequestLine("POST")
+        void post(URI url, String body);
     }
 
     /** Creates a client with connections of its own. */
@@ -88,7 +102,8 @@ enum Client {
             case REST_TEMPLATE -> {
                 RestTemplate template =
                         caller.getBean(RestTemplateBuilder.class).build();
-                yield (method, url) -> template.exchange(url, HttpMethod.valueOf(method), null, Void.class);
+                yield (method, url, body) -> template.exchange(
+                        url, HttpMethod.valueOf(method), new HttpEntity<>(body, new HttpHeaders()), Void.class);
             }
             case WEB_CLIENT -> webClient(caller);
             case FEIGN -> feign(calls);
@@ -102,8 +117,11 @@ enum Client {
     static Sender restClient(ApplicationContext caller, ClientHttpRequestFactory factory) {
         RestClient client =
                 caller.getBean(RestClient.Builder.class).requestFactory(factory).build();
-        return (method, url) ->
-                client.method(HttpMethod.valueOf(method)).uri(url).retrieve().toBodilessEntity();
+        return (method, url, body) -> {
+            RestClient.RequestBodySpec request =
+                    client.method(HttpMethod.valueOf(method)).uri(url);
+            (body == null ? request : request.body(body)).retrieve().toBodilessEntity();
+        };
     }
 
     /** Netty's own resolver ignores the hosts file of the JVM and would query a name server. */
@@ -115,8 +133,9 @@ enum Client {
         WebClient client = caller.getBean(WebClient.Builder.class)
                 .clientConnector(new ReactorClientHttpConnector(netty()))
                 .build();
-        return (method, url) -> client.method(HttpMethod.valueOf(method))
+        return (method, url, body) -> client.method(HttpMethod.valueOf(method))
                 .uri(url)
+                .body(body == null ? BodyInserters.empty() : BodyInserters.fromValue(body))
                 .retrieve()
                 .toBodilessEntity()
                 .block();
@@ -127,11 +146,13 @@ enum Client {
                 .addCapability(new FeignPropagation(calls))
                 .retryer(Retryer.NEVER_RETRY)
                 .target(Target.EmptyTarget.create(FeignApi.class));
-        return (method, url) -> {
+        return (method, url, body) -> {
             if (method.equals("GET")) {
                 api.get(url);
-            } else {
+            } else if (body == null) {
                 api.post(url);
+            } else {
+                api.post(url, body);
             }
         };
     }
@@ -139,10 +160,14 @@ enum Client {
     private static Sender okHttp(OutgoingCalls calls) {
         OkHttpClient client =
                 new OkHttpPropagation(calls).addTo(new OkHttpClient.Builder()).build();
-        return (method, url) -> {
+        return (method, url, body) -> {
             Request request = new Request.Builder()
                     .url(url.toString())
-                    .method(method, method.equals("GET") ? null : RequestBody.create(new byte[0]))
+                    .method(
+                            method,
+                            method.equals("GET")
+                                    ? null
+                                    : RequestBody.create(Objects.requireNonNullElse(body, ""), null))
                     .build();
             try (Response response = client.newCall(request).execute()) {
                 requireSuccess(response.code());
@@ -152,20 +177,28 @@ enum Client {
 
     private static Sender jdk(OutgoingCalls calls, boolean async) {
         HttpClient client = new PropagatingHttpClient(HttpClient.newHttpClient(), calls);
-        return (method, url) -> {
+        return (method, url, body) -> {
             HttpRequest request = HttpRequest.newBuilder(url)
-                    .method(method, HttpRequest.BodyPublishers.noBody())
+                    .method(
+                            method,
+                            body == null
+                                    ? HttpRequest.BodyPublishers.noBody()
+                                    : HttpRequest.BodyPublishers.ofString(body))
                     .build();
-            HttpResponse.BodyHandler<Void> body = HttpResponse.BodyHandlers.discarding();
-            requireSuccess((async ? client.sendAsync(request, body).get() : client.send(request, body)).statusCode());
+            HttpResponse.BodyHandler<Void> handler = HttpResponse.BodyHandlers.discarding();
+            requireSuccess(
+                    (async ? client.sendAsync(request, handler).get() : client.send(request, handler)).statusCode());
         };
     }
 
     private static Sender apache(OutgoingCalls calls) {
         CloseableHttpClient client =
                 new HttpComponentsPropagation(calls).addTo(HttpClients.custom()).build();
-        return (method, url) -> requireSuccess(
-                client.execute(new BasicClassicHttpRequest(method, url), response -> response.getCode()));
+        return (method, url, body) -> {
+            BasicClassicHttpRequest request = new BasicClassicHttpRequest(method, url);
+            request.setEntity(body == null ? null : new StringEntity(body));
+            requireSuccess(client.execute(request, response -> response.getCode()));
+        };
     }
 
     private static Sender apacheAsync(OutgoingCalls calls) {
@@ -173,9 +206,13 @@ enum Client {
                 .addTo(HttpAsyncClients.custom())
                 .build();
         client.start();
-        return (method, url) -> requireSuccess(client.execute(SimpleHttpRequest.create(method, url), null)
-                .get()
-                .getCode());
+        return (method, url, body) -> {
+            SimpleHttpRequest request = SimpleHttpRequest.create(method, url);
+            if (body != null) {
+                request.setBody(body, ContentType.TEXT_PLAIN);
+            }
+            requireSuccess(client.execute(request, null).get().getCode());
+        };
     }
 
     private static void requireSuccess(int status) throws IOException {

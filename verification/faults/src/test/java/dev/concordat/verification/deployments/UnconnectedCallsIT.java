@@ -1,10 +1,12 @@
 package dev.concordat.verification.deployments;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
@@ -37,9 +39,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +63,6 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.client.RestClient;
 
 /** Tests transactions in which a call gets no connection, and is then retried or given up. */
 @Tag("long")
@@ -130,6 +133,11 @@ class UnconnectedCallsIT {
         }
     }
 
+    @BeforeAll
+    void introduceLiveInstance() {
+        introduce(live);
+    }
+
     @BeforeEach
     void nameEntries() {
         name = "case-" + cases.incrementAndGet() + "-";
@@ -138,11 +146,12 @@ class UnconnectedCallsIT {
     @ParameterizedTest
     @EnumSource
     void successfulRetryCommits(Client client) {
+        URI stopped = stoppedInstance();
         for (GlobalTransactionOptions options : List.of(CONVERSATION, EARLY)) {
             run(options, () -> {
                 sender(client).post(entry(live));
-                fail(client, "POST", entry(ClosedPort.URL));
-                fail(client, "POST", entry(NO_ADDRESS));
+                fail(client, "POST", entry(stopped));
+                fail(client, "POST", entry(stopped));
                 sender(client).post(entry(live));
             });
         }
@@ -166,21 +175,32 @@ class UnconnectedCallsIT {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OKHTTP")
     void fallbackAbortsWithoutTolerateLostCalls(Client client) {
+        URI stopped = stoppedInstance();
+
         assertAborts(CONVERSATION, "no response", () -> {
             sender(client).post(entry(live));
-            fail(client, "POST", entry(ClosedPort.URL));
+            fail(client, "POST", entry(stopped));
             sender(client).post(entry(live) + "another");
         });
     }
 
-    @Test
-    void requestWithAnotherBodyIsNoRetry() {
-        RestClient client = caller.getBean(RestClient.Builder.class).build();
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OKHTTP")
+    void requestWithAnotherBodyIsNoRetry(Client client) {
+        URI stopped = stoppedInstance();
 
         assertAborts(CONVERSATION, "no response", () -> {
-            assertThatThrownBy(
-                    client.post().uri(entry(ClosedPort.URL)).body("a").retrieve()::toBodilessEntity);
-            client.post().uri(entry(live)).body("b").retrieve().toBodilessEntity();
+            assertThatThrownBy(() -> sender(client).send("POST", URI.create(entry(stopped)), "a"));
+            assertThatCode(() -> sender(client).send("POST", URI.create(entry(live)), "b"))
+                    .doesNotThrowAnyException();
+        });
+    }
+
+    @Test
+    void sameRequestToAnUnknownServiceIsNoRetry() {
+        assertAborts(CONVERSATION, "no response", () -> {
+            fail(Client.JDK, "POST", entry(ClosedPort.URL));
+            sender(Client.JDK).post(entry(live));
         });
     }
 
@@ -215,17 +235,22 @@ class UnconnectedCallsIT {
                 .intercept(stockInstance.getBean(GrpcServerPropagation.class))
                 .build()
                 .start();
-        Runnable refused = () -> assertThatThrownBy(() -> callOverGrpc(ClosedPort.NUMBER));
+        int stopped = stoppedInstance().getPort();
+        Runnable refused = () -> assertThatThrownBy(() -> callOverGrpc(stopped, name));
         Runnable fallback = () -> {
-            callOverGrpc(server.getPort());
+            callOverGrpc(server.getPort(), name);
             refused.run();
         };
         try {
             assertAborts(CONVERSATION, "no response", fallback);
+            assertAborts(CONVERSATION, "no response", () -> {
+                refused.run();
+                callOverGrpc(server.getPort(), name + "another");
+            });
             run(TOLERANT, fallback);
             run(CONVERSATION, () -> {
                 refused.run();
-                callOverGrpc(server.getPort());
+                callOverGrpc(server.getPort(), name);
             });
         } finally {
             server.shutdownNow();
@@ -234,13 +259,13 @@ class UnconnectedCallsIT {
         assertThat(stock.entries(name)).hasSize(2);
     }
 
-    private void callOverGrpc(int port) {
+    private void callOverGrpc(int port, String message) {
         ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()
                 .intercept(caller.getBean(GrpcClientPropagation.class))
                 .build();
         try {
-            ClientCalls.blockingUnaryCall(channel, ADD, CallOptions.DEFAULT, name);
+            ClientCalls.blockingUnaryCall(channel, ADD, CallOptions.DEFAULT, message);
         } finally {
             channel.shutdownNow();
         }
@@ -251,11 +276,12 @@ class UnconnectedCallsIT {
         RetryTemplate retries =
                 new RetryTemplate(RetryPolicy.builder().delay(Duration.ZERO).build());
         AtomicInteger attempts = new AtomicInteger();
+        URI stopped = stoppedInstance();
 
         run(
                 CONVERSATION,
                 () -> retries.invoke(
-                        () -> sender(Client.JDK).post(entry(attempts.incrementAndGet() < 3 ? ClosedPort.URL : live))));
+                        () -> sender(Client.JDK).post(entry(attempts.incrementAndGet() < 3 ? stopped : live))));
 
         assertThat(stock.entries(name)).hasSize(1);
     }
@@ -302,15 +328,16 @@ class UnconnectedCallsIT {
 
     @Test
     void retryInTheMiddleOfAChainCommits() {
+        URI stopped = stoppedInstance();
         for (GlobalTransactionOptions options : List.of(CONVERSATION, EARLY)) {
             run(options, () -> {
                 sender(Client.JDK).post(entry(live));
-                sender(Client.JDK).post(relay(ClosedPort.URL, live));
+                sender(Client.JDK).post(relay(stopped, live));
             });
         }
         PlainCaller plain = PlainCaller.begin(SharedServers.shared().coordinator());
         plain.call(entry(live));
-        plain.call(relay(ClosedPort.URL, live));
+        plain.call(relay(stopped, live));
 
         assertThat(plain.commit(2).status()).isEqualTo(200);
         assertThat(stock.entries(name)).hasSize(6);
@@ -347,13 +374,15 @@ class UnconnectedCallsIT {
         try (CounterServices released = CounterServices.of(LedgerApplication.class, Release.of("0.10"))) {
             JavaProcess old = stock.start(released, Map.of());
             ServiceProcess.awaitReady(old);
+            introduce(old.url());
 
             assertAborts(CONVERSATION, "receipts", () -> {
                 failAfterDelivery(Client.JDK, old.url());
                 get(Client.JDK, entry(old.url()));
             });
+            URI stopped = stoppedInstance();
             run(CONVERSATION, () -> {
-                fail(Client.JDK, "GET", entry(ClosedPort.URL));
+                fail(Client.JDK, "GET", entry(stopped));
                 get(Client.JDK, entry(old.url()));
             });
 
@@ -368,16 +397,37 @@ class UnconnectedCallsIT {
     }
 
     /** Delivers one request, and stops instead of returning its response. */
-    private static TcpRelay dyingRelay(URI callee) {
-        AtomicReference<TcpRelay> relay = new AtomicReference<>();
-        relay.set(TcpRelay.to(TcpRelay.addressOf(callee), connection -> new TcpRelay.Hook() {
+    private TcpRelay dyingRelay(URI callee) {
+        AtomicReference<TcpRelay> dying = new AtomicReference<>();
+        TcpRelay relay = TcpRelay.to(TcpRelay.addressOf(callee), connection -> new TcpRelay.Hook() {
             @Override
             public boolean onResponse(byte[] chunk) {
-                relay.get().close();
-                return false;
+                Optional.ofNullable(dying.get()).ifPresent(TcpRelay::close);
+                return dying.get() == null;
             }
-        }));
-        return relay.get();
+        });
+        introduce(relay.url());
+        dying.set(relay);
+        return relay;
+    }
+
+    /** Returns an address that refuses connections, and where the stock service has responded before. */
+    private URI stoppedInstance() {
+        try (TcpRelay relay = TcpRelay.to(live)) {
+            introduce(relay.url());
+            return relay.url();
+        }
+    }
+
+    /** Lets the caller and the middle service learn which service is at an address. */
+    private void introduce(URI instance) {
+        String entry = instance + "/entries/introduction";
+        String throughMiddle = Ledgers.url(middleInstance) + "/relay/introduction?to=" + entry;
+        Sender sender = Client.REST_TEMPLATE.create(caller);
+        for (String url : List.of(entry, throughMiddle)) {
+            GlobalTransactionContext.outside(() -> run(CONVERSATION, () -> sender.post(url)))
+                    .run();
+        }
     }
 
     private String entry(Object service) {

@@ -111,7 +111,7 @@ public final class FeignAdapter {
                 request.httpMethod().name(),
                 CallTarget.parse(request.url()),
                 first(request.headers(), TransactionHeader.NAME));
-        opened.ifPresent(call -> call.setBody(request.body(), first(request.headers(), "Content-Type")));
+        opened.ifPresent(call -> call.setBody(request.body()));
         return opened;
     }
 

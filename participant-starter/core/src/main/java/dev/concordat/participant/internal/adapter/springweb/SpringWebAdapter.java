@@ -198,7 +198,7 @@ public final class SpringWebAdapter {
             throws IOException {
         PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
         request.getHeaders().set(call.headerName(), header);
-        call.setBody(body, request.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE));
+        call.setBody(body);
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         RestoredClient restored = RestoredClient.of(request).orElse(null);
         QueuedCalls.Watch queue = calls.queuedCalls().watch(call, address);

@@ -54,7 +54,7 @@ public final class EnlistedCall implements OutgoingCall {
     /** The calls that had got no connection when this one was opened, and that it may be the retry of. */
     private final List<BranchId> earlierUnconnected;
 
-    private volatile byte @Nullable [] body;
+    private volatile @Nullable Object body;
     private volatile boolean sent;
     private volatile boolean unconnected;
     private boolean ended;
@@ -91,10 +91,9 @@ public final class EnlistedCall implements OutgoingCall {
         blockingMethod = method;
     }
 
-    /** Each attempt of a multipart request has a new random boundary. */
     @Override
-    public void setBody(byte @Nullable [] content, @Nullable String contentType) {
-        body = contentType != null && contentType.startsWith("multipart/") ? null : content;
+    public void setBody(@Nullable Object content) {
+        body = Objects.requireNonNullElse(content, new byte[0]);
     }
 
     @Override
@@ -264,13 +263,18 @@ public final class EnlistedCall implements OutgoingCall {
     }
 
     private CallIdentity identity() {
-        CRC32C checksum = new CRC32C();
-        Optional.ofNullable(body).ifPresent(checksum::update);
+        Object content = body;
+        if (content instanceof byte[] bytes) {
+            CRC32C checksum = new CRC32C();
+            checksum.update(bytes);
+            content = checksum.getValue();
+        }
         return new CallIdentity(
                 request.method(),
+                address.getRawAuthority(),
                 address.getRawPath(),
                 address.getRawQuery(),
-                checksum.getValue(),
+                content,
                 calls.participantAt(address));
     }
 

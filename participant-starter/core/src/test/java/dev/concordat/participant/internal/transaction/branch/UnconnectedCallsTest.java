@@ -9,6 +9,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,9 +20,13 @@ class UnconnectedCallsTest {
 
     private static final ParticipantName SHOP = new ParticipantName("shop");
     private static final ParticipantName STOCK = new ParticipantName("stock");
-    private static final CallIdentity RESERVE = new CallIdentity("POST", "/reservations", null, 0, STOCK);
+    private static final CallIdentity RESERVE = reserve("stock-1", "a", STOCK);
 
     private final BranchRegistry registry = BranchRegistry.ofInitiator(SHOP, false);
+
+    private static CallIdentity reserve(String host, @Nullable String body, @Nullable ParticipantName participant) {
+        return new CallIdentity("POST", host, "/reservations", null, body, participant);
+    }
 
     private static void failToConnect(BranchRegistry caller) {
         caller.calls().recordUnconnected(caller.calls().open(), RESERVE, "refused", "refused");
@@ -62,12 +67,26 @@ class UnconnectedCallsTest {
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
-    @Test
-    void sameRequestToAnotherServiceIsNoRetry() {
-        failToConnect(registry);
-        succeed(registry, new CallIdentity("POST", "/reservations", null, 0, SHOP), true);
+    /** The later call reaches the stock service at stock-1. An empty value is unknown. */
+    @ParameterizedTest
+    @CsvSource({
+        "stock-1, , a, a, true",
+        "stock-2, stock, a, a, true",
+        "stock-2, , a, a, false",
+        "shop-1, shop, a, a, false",
+        "stock-1, stock, a, b, false",
+        "stock-1, stock, , , false"
+    })
+    void retryIsKnownToHaveTheSameServiceAndBody(
+            String host,
+            @Nullable ParticipantName service,
+            @Nullable String body,
+            @Nullable String laterBody,
+            boolean commits) {
+        registry.calls().recordUnconnected(registry.calls().open(), reserve(host, body, service), "refused", "refused");
+        succeed(registry, reserve("stock-1", laterBody, STOCK), true);
 
-        assertThat(commits(registry)).isFalse();
+        assertThat(commits(registry)).isEqualTo(commits);
     }
 
     @Test
