@@ -51,9 +51,9 @@
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
 
-    <spotless.check.skip>true</spotless.check.skip>
     <!-- A module whose tests the regular build leaves out sets maven.test.skip to this. -->
-    <long.skip>true</long.skip>
+    <long.skip>${default.long.skip}</long.skip>
+    <default.long.skip>true</default.long.skip>
 
     <!-- Test output goes to files in target/*-reports, and the console gets the totals and failures of each module. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -81,14 +81,20 @@
     <!-- The JUnit tags that this build selects (empty for all) and leaves out; CONTRIBUTING.md lists them. A method
          tagged smoke runs although its class is tagged long. -->
     <tags.included></tags.included>
-    <tags.excluded>long &amp; !smoke,exhaustive,soak,starved,lint</tags.excluded>
-    <it.included>${tags.included}</it.included>
-    <it.excluded>${tags.excluded}</it.excluded>
-    <unit.included>${tags.included}</unit.included>
-    <unit.excluded>${tags.excluded}</unit.excluded>
-    <simulation.seeds>100</simulation.seeds>
+    <tags.excluded>long &amp; !smoke,exhaustive,soak,starved</tags.excluded>
+    <!-- A suite's profile sets the properties above, -Dgroups the next two, and a test's name the four after those. Two
+         profiles that can be active together never give one property different values, so their order does not matter. -->
+    <groups.included>${tags.included}</groups.included>
+    <groups.excluded>${tags.excluded}</groups.excluded>
+    <it.included>${groups.included}</it.included>
+    <it.excluded>${groups.excluded}</it.excluded>
+    <unit.included>${groups.included}</unit.included>
+    <unit.excluded>${groups.excluded}</unit.excluded>
+    <simulation.seeds>${default.simulation.seeds}</simulation.seeds>
+    <default.simulation.seeds>100</default.simulation.seeds>
     <!-- Empty for each fuzz test's own number. -->
-    <fuzz.inputs>300</fuzz.inputs>
+    <fuzz.inputs>${default.fuzz.inputs}</fuzz.inputs>
+    <default.fuzz.inputs>300</default.fuzz.inputs>
     <!-- Whether the sample and the coordinator of verification/apps start without the AOT caches of a training run. -->
     <training.skip>true</training.skip>
     <unit.forks>1</unit.forks>
@@ -152,9 +158,9 @@
     <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone>
     <!-- A compiler argument without effect. Error Prone takes seconds per module even with all checks disabled. -->
     <unchecked>-XDunchecked</unchecked>
-    <!-- Checking code takes three times as long as compiling it, so only the profiles quick and lint do. -->
-    <main.checks>${unchecked}</main.checks>
-    <test.checks>${unchecked}</test.checks>
+    <!-- Checking code takes three times as long as compiling it, so the quick build and those without tests check less. -->
+    <main.checks>${error-prone}</main.checks>
+    <test.checks>${error-prone}</test.checks>
 
     <spring-boot.run.skip>true</spring-boot.run.skip>
   </properties>
@@ -641,6 +647,8 @@
       <id>demo</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <main.checks>${unchecked}</main.checks>
         <javac.lint>none</javac.lint>
         <javac.doclint>none</javac.doclint>
         <maven.source.skip>true</maven.source.skip>
@@ -654,6 +662,8 @@
       <id>release</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <main.checks>${unchecked}</main.checks>
       </properties>
       <build>
         <plugins>
@@ -671,15 +681,13 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Plint verify: runs the format check, Error Prone and NullAway on all code, as CI does. -->
+    <!-- A build without tests does not check the code either. -->
     <profile>
-      <id>lint</id>
+      <id>without-tests</id>
+      <activation><property><name>maven.test.skip</name></property></activation>
       <properties>
-        <tags.excluded>long &amp; !smoke,exhaustive,soak,starved</tags.excluded>
-        <long.skip>false</long.skip>
-        <spotless.check.skip>false</spotless.check.skip>
-        <main.checks>${error-prone}</main.checks>
-        <test.checks>${error-prone}</test.checks>
+        <spotless.check.skip>true</spotless.check.skip>
+        <main.checks>${unchecked}</main.checks>
       </properties>
     </profile>
     <!-- mvn -Pquick test: the format check, Error Prone and NullAway on main code, and the in-memory tests with few seeds;
@@ -689,9 +697,7 @@
       <properties>
         <tags.excluded>regular,long &amp; !smoke,exhaustive</tags.excluded>
         <skipITs>true</skipITs>
-        <long.skip>false</long.skip>
-        <spotless.check.skip>false</spotless.check.skip>
-        <main.checks>${error-prone}</main.checks>
+        <test.checks>${unchecked}</test.checks>
         <!-- Regenerating the Protobuf classes forces a full recompilation. After renaming a message, build without this
              profile. -->
         <protobuf.incremental>true</protobuf.incremental>
@@ -743,9 +749,9 @@
       <id>tagged</id>
       <activation><property><name>groups</name></property></activation>
       <properties>
-        <tags.included>${groups}</tags.included>
-        <tags.excluded></tags.excluded>
-        <long.skip>false</long.skip>
+        <groups.included>${groups}</groups.included>
+        <groups.excluded></groups.excluded>
+        <default.long.skip>false</default.long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -756,7 +762,7 @@
       <properties>
         <it.included></it.included>
         <it.excluded></it.excluded>
-        <long.skip>false</long.skip>
+        <default.long.skip>false</default.long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -766,9 +772,9 @@
       <properties>
         <unit.included></unit.included>
         <unit.excluded></unit.excluded>
-        <simulation.seeds>2000</simulation.seeds>
-        <fuzz.inputs></fuzz.inputs>
-        <long.skip>false</long.skip>
+        <default.simulation.seeds>2000</default.simulation.seeds>
+        <default.fuzz.inputs></default.fuzz.inputs>
+        <default.long.skip>false</default.long.skip>
         <tests.totals-only>false</tests.totals-only>
       </properties>
     </profile>
@@ -848,6 +854,8 @@
       <id>benchmark</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <main.checks>${unchecked}</main.checks>
         <long.skip>true</long.skip>
         <tests.totals-only>false</tests.totals-only>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
@@ -858,6 +866,8 @@
       <id>chaos</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <main.checks>${unchecked}</main.checks>
         <long.skip>true</long.skip>
       </properties>
     </profile>

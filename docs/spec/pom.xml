@@ -13,8 +13,6 @@
   <!-- Depends on no other module, so that the model checker runs while the others are built. -->
   <description>Model-checks the protocol's TLA+ specification and keeps it consistent with the code</description>
   <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

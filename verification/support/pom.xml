@@ -12,8 +12,6 @@
   <description>Runs database servers and Java services for tests and the demo, as processes that end with their parent</description>
 
   <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to
          distribute them among forks. -->
     <java.version>17</java.version>

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * sequential, which leaves a core to the modules that are built concurrently.
  */
 @Tag("randomized")
-@Tag("regular")
+@Tag("long")
 class ModelTest {
 
     /** Actions that only broken rules enable; they are not part of the protocol. */
@@ -37,7 +37,6 @@ class ModelTest {
     }
 
     /** Together with the small configurations, these check every property. */
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"CARRIED", "HELD", "LIVE", "DECIDED"})
     void mediumConfigurationSatisfiesItsProperties(BaselineConfiguration baselineConfiguration) throws Exception {
