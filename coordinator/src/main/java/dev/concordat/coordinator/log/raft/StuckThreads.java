@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class StuckThreads extends Exception {
     private static final List<String> LOG_PACKAGES =
             List.of("org.apache.ratis.server.", "org.apache.ratis.grpc.", "dev.concordat.coordinator.log.");
     private static final int MAX_THREADS = 40;
+    private static final int MAX_WAITERS = 5;
     private static final int MAX_FRAMES = 32;
 
     /** The wait is counted in checks and not in time, so that a pause of the process does not use it up. */
@@ -79,11 +81,14 @@ final class StuckThreads extends Exception {
                         ManagementFactory.getThreadMXBean().dumpAllThreads(true, false))
                 .collect(Collectors.toMap(ThreadInfo::getThreadId, Function.identity()));
         Set<ThreadInfo> suspects = new LinkedHashSet<>();
+        Map<String, Integer> waiters = new HashMap<>();
         all.values().stream()
                 .filter(thread -> usesLog(Arrays.toString(thread.getStackTrace())))
-                // A thread that waits for a monitor is rarely the cause, and there may be hundreds.
                 .sorted(Comparator.comparing((ThreadInfo thread) -> thread.getLockedMonitors().length == 0)
-                        .thenComparing(thread -> thread.getThreadState() == Thread.State.BLOCKED))
+                        .thenComparing(thread -> thread.getLockOwnerName() == null))
+                // Hundreds of threads may wait for one lock.
+                .filter(thread -> thread.getLockOwnerName() == null
+                        || waiters.merge(thread.getLockName(), 1, Integer::sum) <= MAX_WAITERS)
                 .forEach(thread -> addWithLockOwners(thread, all, suspects));
         return suspects.stream().limit(MAX_THREADS).map(StuckThreads::describe).collect(Collectors.joining("\n"));
     }
