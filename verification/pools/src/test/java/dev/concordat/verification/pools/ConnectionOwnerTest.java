@@ -42,6 +42,9 @@ class ConnectionOwnerTest {
                 // Sets up the new connections of the starter's own pools.
                 .and()
                 .doNotHaveFullyQualifiedName("dev.concordat.participant.internal.jdbc.pool.Login")
+                // Returns what undoes its change.
+                .and()
+                .doNotHaveFullyQualifiedName("dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts")
                 .should()
                 .accessTargetWhere(
                         DescribedPredicate.describe("a connection is changed", ConnectionOwnerTest::isChange))

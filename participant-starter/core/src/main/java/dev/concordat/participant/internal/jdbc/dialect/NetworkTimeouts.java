@@ -69,7 +69,7 @@ public final class NetworkTimeouts {
             }
             connection.setNetworkTimeout(Runnable::run, millis);
             return () -> restore(connection, own);
-        } catch (SQLFeatureNotSupportedException | UnsupportedOperationException | AbstractMethodError e) {
+        } catch (SQLFeatureNotSupportedException | RuntimeException | AbstractMethodError e) {
             LOG.debug("A wrapper of the connection does not support network timeouts", e);
             return Limit.NONE;
         } catch (SQLException e) {

@@ -59,7 +59,7 @@ final class PostgresDriver implements DriverView {
 
     @Override
     public Optional<Sql.Action> socketCloser() {
-        return Optional.ofNullable(physical).map(session -> () -> session.abort(Runnable::run));
+        return Optional.ofNullable(physical).map(session -> () -> BorrowedConnection.discard(session));
     }
 
     @Override
