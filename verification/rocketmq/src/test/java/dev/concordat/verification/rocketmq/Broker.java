@@ -43,6 +43,10 @@ final class Broker {
             process = launch();
             consumer.setNamesrvAddr(address());
             consumer.start();
+            // If its first registration at the name server times out, the broker repeats that only after 30 s.
+            eventually()
+                    .ignoreExceptionsInstanceOf(MQClientException.class)
+                    .until(() -> !consumer.fetchSubscribeMessageQueues("orders").isEmpty());
         } catch (IOException | MQClientException e) {
             throw new IllegalStateException("Could not start RocketMQ", e);
         }

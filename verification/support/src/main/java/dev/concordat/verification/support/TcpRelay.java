@@ -26,6 +26,7 @@ public final class TcpRelay implements AutoCloseable {
     /** Any free port on loopback. */
     public static final InetSocketAddress ANY_PORT = loopback(0);
 
+    private static final long ACCEPTOR_EXIT_MILLIS = 2_000;
     private static final int BACKLOG = 100;
     private static final int MAX_CHUNK = 65_536;
 
@@ -33,6 +34,7 @@ public final class TcpRelay implements AutoCloseable {
     private final Supplier<InetSocketAddress> targets;
     private final Function<Connection, Hook> hooks;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+    private final Thread acceptor;
     private boolean cut;
 
     /**
@@ -67,7 +69,7 @@ public final class TcpRelay implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot listen on " + address, e);
         }
-        startDaemon(this::acceptAll);
+        this.acceptor = startDaemon(this::acceptAll);
     }
 
     /** Starts a relay without hooks from a free port to the URL's host and port. */
@@ -125,8 +127,12 @@ public final class TcpRelay implements AutoCloseable {
     public void stopListening() {
         try {
             listener.close();
+            // The kernel accepts connections until the blocked call has returned.
+            acceptor.join(ACCEPTOR_EXIT_MILLIS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -157,10 +163,11 @@ public final class TcpRelay implements AutoCloseable {
         startDaemon(connection::run);
     }
 
-    private static void startDaemon(Runnable task) {
+    private static Thread startDaemon(Runnable task) {
         Thread thread = new Thread(task, "tcp-relay");
         thread.setDaemon(true);
         thread.start();
+        return thread;
     }
 
     private interface Filter {
