@@ -83,6 +83,8 @@ public final class PooledService implements AutoCloseable {
         pool.setMaximumPoolSize(size);
         // After the loss of a host, each idle connection takes this long to fail.
         pool.setValidationTimeout(500);
+        // A login of the pool at such a host would never end, and it opens one connection at a time.
+        pool.setMinimumIdle(0);
         return pool;
     }
 

@@ -244,6 +244,7 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
     void replicaWithoutReadOnlyFailsTheRead() throws Exception {
         try (LocalMySql replica = LocalMySql.start()) {
             Database copy = replica.createDatabase(database.name());
+            execute(copy, "create table wallet as select 1 as balance");
             ReadingService.start(
                             "copy",
                             coordinator.url(),
@@ -251,7 +252,6 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
                     .close();
             execute(
                     copy,
-                    "create table wallet as select 1 as balance",
                     "update concordat_identity set id = '"
                             + SharedServers.query(database, "select id from concordat_identity")
                                     .get(0) + "'");

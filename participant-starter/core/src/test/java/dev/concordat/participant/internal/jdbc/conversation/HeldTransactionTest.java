@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.startsWith;
+import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
@@ -44,7 +45,7 @@ class HeldTransactionTest {
     private static final ParticipantName BANK = new ParticipantName("bank");
 
     private final BranchTransaction transaction = mock();
-    private final HeldConnection heldConnection = mock();
+    private final HeldConnection heldConnection = mock(HeldConnection.class, RETURNS_MOCKS);
     private final HeldTransactions all = mock();
     private final DriverView driver = mock();
     private final List<String> seen = new CopyOnWriteArrayList<>();

@@ -11,6 +11,7 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
@@ -55,6 +56,9 @@ class BranchAdmissionTest {
 
     private DatabaseEntry member() {
         JdbcResource resource = mock();
+        PreparedBranches branches = mock();
+        when(branches.watch()).thenReturn(mock());
+        when(resource.branches()).thenReturn(branches);
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.mock;
 
 import ch.qos.logback.classic.Level;
@@ -11,6 +12,7 @@ import com.zaxxer.hikari.util.Credentials;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -49,7 +51,13 @@ class CredentialRotationTest {
             databases,
             (phaseTwo, connections) -> {
                 sizes.add(connections);
-                return new JdbcResource(phaseTwo, OWNER, mock(), JdbcDefaults.callbacks(), mock(), slots);
+                return new JdbcResource(
+                        phaseTwo,
+                        OWNER,
+                        mock(),
+                        JdbcDefaults.callbacks(),
+                        mock(HeldTransactions.class, RETURNS_MOCKS),
+                        slots);
             },
             (database, abortStartup) -> {},
             database -> {},

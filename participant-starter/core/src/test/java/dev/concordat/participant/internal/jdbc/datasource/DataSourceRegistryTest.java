@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
@@ -45,7 +46,7 @@ class DataSourceRegistryTest {
     private static final String PROCESS = "select pg_catalog.pg_backend_pid()";
 
     private final List<String> events = new ArrayList<>();
-    private final HeldTransactions held = mock();
+    private final HeldTransactions held = mock(HeldTransactions.class, RETURNS_MOCKS);
     private final SlotAllocator slots =
             new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50));
     private final Databases databases = new Databases();

@@ -45,7 +45,7 @@ class JdbcFenceJournalTest {
     void missingTableIsExplained() {
         assertThatThrownBy(() ->
                         new PostgresDialect().fence(new ScriptedDatabase("app")).table())
-                .hasMessageContaining("Run the script in db/participant");
+                .hasMessageContaining("run the script in db/participant");
     }
 
     @Test

@@ -117,7 +117,9 @@ class ExplainedAbortsTest {
 
     @Test
     void applicationsOwnValueStaysInTheLoggingContext() {
-        String own = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]).value();
+        // No other test uses this id, which the starter would then know as one of its own.
+        String own = TransactionId.of(987_654_321, new byte[TransactionId.RANDOM_BYTES])
+                .value();
 
         template.execute(CHECKOUT, transaction -> {
             MDC.put(KEY, own);
