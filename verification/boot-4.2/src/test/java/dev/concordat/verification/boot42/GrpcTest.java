@@ -296,6 +296,11 @@ class GrpcTest {
         } finally {
             callers.shutdownNow();
         }
+        assertThatThrownBy(() -> commit(() -> {
+                    call(channel, "sell");
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
         assertThat(items()).containsExactly("+".repeat(64));
     }
 

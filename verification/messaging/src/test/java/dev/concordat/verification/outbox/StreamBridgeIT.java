@@ -7,6 +7,7 @@ import dev.concordat.outbox.internal.relay.Relays;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,33 @@ class StreamBridgeIT {
     @Tag("exhaustive")
     void binderWithItsOwnEnvironmentParticipates(CapturedOutput output) {
         assertKafkaBindingsParticipate(output, "binders.kafka.environment.spring.kafka.client-id=own");
+    }
+
+    @Test
+    void bridgeThatManyThreadsShareStillFollowsAnAbort() {
+        String topic = Kafka.newTopic();
+        try (ConfigurableApplicationContext service = start(
+                topic,
+                STREAM + "default-binder=kafka",
+                STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString(),
+                STREAM + "kafka.binder.required-acks=all",
+                STREAM + "kafka.binder.producer-properties.key" + BYTES,
+                STREAM + "kafka.binder.producer-properties.value" + BYTES)) {
+            Shop.Work work = service.getBean(Shop.Work.class);
+            StreamBridge bridge = service.getBean(StreamBridge.class);
+
+            Threads.run(8, () -> work.both(() -> bridge.send(topic, "committed")));
+            assertThatThrownBy(() -> work.both(() -> {
+                        bridge.send(topic, "aborted");
+                        throw new IllegalStateException("out of stock");
+                    }))
+                    .hasMessage("out of stock");
+            work.both(() -> bridge.send(topic, "committed"));
+
+            assertThat(BrokerCases.eventually().until(() -> Kafka.values(topic), values -> values.size() >= 9))
+                    .hasSize(9)
+                    .containsOnly("committed");
+        }
     }
 
     @Test

@@ -18,10 +18,13 @@ import dev.concordat.test.PublishedMessage;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.Threads;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Session;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +98,23 @@ class StubbedBrokersIT {
         assertThat(concordat.publishedMessages()).allSatisfy(message -> assertThat(message.headers())
                 .containsEntry("traceparent", Shop.TRACE)
                 .containsEntry(OutboxHeaders.MESSAGE_ID, message.id()));
+    }
+
+    @Test
+    void templatesThatManyThreadsShareStillFollowAnAbort(
+            @Autowired KafkaTemplate<String, String> kafka, @Autowired JmsTemplate jms) {
+        Consumer<String> send = text -> work.both(() -> {
+            kafka.send("topic", "key", text).join();
+            rabbit.convertAndSend("exchange", "route", text);
+            jms.convertAndSend("queue", text);
+        });
+
+        Threads.run(8, () -> IntStream.range(0, 5).forEach(round -> send.accept("committed")));
+        concordat.abortNextCommit();
+        assertThatThrownBy(() -> send.accept("aborted")).isInstanceOf(GlobalTransactionAbortedException.class);
+
+        assertThat(concordat.publishedMessages()).hasSize(120).allMatch(message -> message.toString()
+                .endsWith("committed"));
     }
 
     @Test

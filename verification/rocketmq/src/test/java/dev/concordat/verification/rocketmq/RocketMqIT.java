@@ -12,6 +12,7 @@ import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,15 @@ class RocketMqIT {
                 "orders", bodies.stream().map(RocketMqIT::message).toList()));
 
         assertThat(Broker.bodies(receive(20))).isEqualTo(bodies);
+    }
+
+    @Test
+    void templateThatManyThreadsShareStillFollowsAnAbort() {
+        Threads.run(8, () -> commit(() -> rocketMQTemplate.syncSend("orders", "committed")));
+        abort(() -> rocketMQTemplate.syncSend("orders", "aborted"));
+
+        assertThat(concordat.publishedMessages()).hasSize(8);
+        assertThat(Broker.bodies(receive(8))).hasSize(8).containsOnly("committed");
     }
 
     @Test

@@ -195,6 +195,7 @@ class DubboTest {
         } finally {
             callers.shutdownNow();
         }
+        abort(() -> remote.add("sell"));
         assertThat(items(stock)).containsExactly("+".repeat(64));
     }
 
