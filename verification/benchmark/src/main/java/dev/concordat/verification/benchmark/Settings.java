@@ -29,6 +29,6 @@ public record Settings(int rounds, Duration slice, Duration warmUp) {
         return new Settings(
                 Integer.getInteger("benchmark.rounds", 5),
                 Duration.ofSeconds(Integer.getInteger("benchmark.seconds", 4)),
-                Duration.ofSeconds(Integer.getInteger("benchmark.warm", 600)));
+                Duration.ofSeconds(Integer.getInteger("benchmark.warm", 1200)));
     }
 }

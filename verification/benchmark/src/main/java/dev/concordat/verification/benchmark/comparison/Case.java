@@ -18,8 +18,13 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
     private static final int DEFAULT_POOL = 10;
     private static final int MANY = Load.MAX_CALLERS;
 
+    /** The README's rule: twice the concurrent transactions. */
+    private static final int SIZED_POOL = 2 * MANY;
+
     private static final Environment POSTGRESQL =
             new Environment(Engine.POSTGRESQL, Topology.USUAL, README_POOL, Compilers.DEFAULT);
+    private static final Environment SIZED_POOLS =
+            new Environment(Engine.POSTGRESQL, Topology.USUAL, SIZED_POOL, Compilers.DEFAULT);
     private static final Environment MYSQL = new Environment(Engine.MYSQL, Topology.USUAL, README_POOL);
     private static final Environment MARIADB = new Environment(Engine.MARIADB, Topology.USUAL, DEFAULT_POOL);
     private static final Environment DEFAULT_POOLS = new Environment(Engine.POSTGRESQL, Topology.USUAL, DEFAULT_POOL);
@@ -37,6 +42,7 @@ record Case(String name, String title, Environment environment, Kind kind, Load 
             new Case("orders-1ms", "New-Order, one caller, 1 ms", POSTGRESQL, Kind.DELAYED_RATE, SINGLE_ORDERS),
             rate("transfer", "transfer", POSTGRESQL, TRANSFER),
             rate("waiting", "waiting method", POSTGRESQL, waiting(Flow.REMOTE)),
+            rate("waiting-sized-pools", "waiting method, pools of 64", SIZED_POOLS, waiting(Flow.REMOTE)),
             rate("waiting-default-pools", "waiting method, pools of 10", DEFAULT_POOLS, waiting(Flow.REMOTE)),
             rate("mysql-orders", "New-Order, 32 warehouses", MYSQL, ORDERS),
             rate("mysql-orders-hot", "New-Order, one warehouse", MYSQL, HOT_ORDERS),
