@@ -15,14 +15,18 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.NeedsLocalMySql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +111,26 @@ class XaFailoverIT {
         try (XaFixture promoted = new XaFixture(servers.onReplica(database))) {
             assertThat(promoted.notes()).containsExactly("later", "prepared");
             assertThat(promoted.inDoubt()).isEmpty();
+        }
+    }
+
+    /** The lock lasts longer than the starter's network timeout. */
+    @Test
+    void aVoteOutlastsTheLockOfABackup() throws SQLException {
+        try (PooledService service = new PooledService(Map.of("orders", MySqlDriver.MARIADB.of(database)), 4)) {
+            BranchKey key = service.hold("insert into note (text) values ('a')", "orders");
+            CompletableFuture<Object> vote;
+            try (Connection backup = servers.primary.admin().connect();
+                    Statement statement = backup.createStatement()) {
+                statement.execute("flush tables with read lock");
+                vote = service.sendAsync(Order.PREPARE, key);
+                statement.execute("do sleep(8)");
+                assertThat(vote).isNotDone();
+            }
+
+            assertThat(vote).succeedsWithin(LIMIT).isEqualTo(Vote.PREPARED);
+            assertThat(service.deliver(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+            assertThat(fixture.notes()).containsExactly("a");
         }
     }
 

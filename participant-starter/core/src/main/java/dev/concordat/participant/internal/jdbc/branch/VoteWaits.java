@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Limits the waits of one vote. A statement may take until the transaction's deadline, unless {@link SessionWatch} finds its
- * session lost. If the driver cannot be interrupted, it gets a short timeout instead, and the vote waits without a connection.
+ * session lost. If a wrapper hides the driver, which can end the wait, it gets a short timeout instead, and the vote waits without a connection.
  */
 final class VoteWaits {
 

@@ -119,7 +119,7 @@ final class MySqlDriverView implements DriverView {
 
     @Override
     public Optional<Sql.Action> socketCloser() {
-        return physical == null ? Optional.empty() : physical.socketCloser();
+        return Optional.ofNullable(physical).map(session -> session::closeSocket);
     }
 
     /** Connector/J would query the server for {@link Connection#isReadOnly}. */

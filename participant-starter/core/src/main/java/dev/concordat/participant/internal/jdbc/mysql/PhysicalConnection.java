@@ -1,12 +1,10 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import com.mysql.cj.jdbc.JdbcConnection;
-import dev.concordat.participant.internal.jdbc.dialect.DriverView;
-import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.mariadb.jdbc.client.socket.Writer;
 import org.springframework.util.ClassUtils;
 
 /** The connection of one of the two drivers. No method sends anything. */
@@ -43,10 +41,8 @@ interface PhysicalConnection {
         return false;
     }
 
-    /** See {@link DriverView#socketCloser}. The {@code abort} of MariaDB's driver itself waits for the response. */
-    default Optional<Sql.Action> socketCloser() {
-        return Optional.empty();
-    }
+    /** Closes the socket while another thread waits for a response. A driver's {@code abort} may itself wait for that. */
+    void closeSocket() throws SQLException;
 
     /** Which drivers are on the class path. The classes below are loaded only for those. */
     final class AvailableDrivers {
@@ -101,6 +97,27 @@ interface PhysicalConnection {
         public boolean replaysTransactions() {
             return driver.getContext().getConf().transactionReplay();
         }
+
+        /** The driver offers the socket's writer only to a message. This one fails, so that the driver reads no response. */
+        @Override
+        public void closeSocket() throws SQLException {
+            driver.getClient()
+                    .execute(
+                            (writer, context) -> {
+                                throw close(writer);
+                            },
+                            false);
+        }
+
+        /** {@code Writer} is an interface in some versions and a class in others, so a direct call would not link with both. */
+        private static SQLException close(Writer writer) {
+            try {
+                Writer.class.getMethod("close").invoke(writer);
+                return new SQLException("The starter has closed the socket");
+            } catch (ReflectiveOperationException e) {
+                return new SQLException("Could not close the socket", e);
+            }
+        }
     }
 
     /** MySQL Connector/J. It drops its session object when the connection is closed, so that is kept here. */
@@ -137,10 +154,9 @@ interface PhysicalConnection {
             return driver.isReadOnly(false);
         }
 
-        /** With several hosts in the URL, {@code abort} would wait for the running statement. */
         @Override
-        public Optional<Sql.Action> socketCloser() {
-            return Optional.of(session::forceClose);
+        public void closeSocket() {
+            session.forceClose();
         }
     }
 }
