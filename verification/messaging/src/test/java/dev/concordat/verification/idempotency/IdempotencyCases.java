@@ -58,6 +58,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -239,6 +240,30 @@ abstract class IdempotencyCases {
                 .map(options -> template.execute(options, this::countAndSuspend))
                 .containsOnly(id);
         assertThat(runs).hasValue(3);
+    }
+
+    /** The lock lasts longer than the starter's network timeout. */
+    @Test
+    @Tag("long")
+    void storingTheResultOutlastsALockOnTheTableOfKeys() {
+        CompletableFuture<Boolean> claimed = new CompletableFuture<>();
+        CompletableFuture<Boolean> locked = new CompletableFuture<>();
+        CompletableFuture<Integer> call = CompletableFuture.supplyAsync(
+                () -> template.execute(once, tx -> {
+                    claimed.complete(true);
+                    locked.join();
+                    return runs.incrementAndGet();
+                }),
+                threads);
+        assertThat(claimed).succeedsWithin(Duration.ofMinutes(1));
+
+        work.local(() -> {
+            jdbc.queryForList("select id from concordat_idempotency where idempotency_key = ? for update", key);
+            locked.complete(true);
+            await().during(Duration.ofSeconds(6)).until(() -> !call.isDone());
+        });
+
+        assertThat(call).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(1);
     }
 
     @Test

@@ -1,14 +1,18 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
+import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
 import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -21,11 +25,12 @@ import org.springframework.transaction.support.TransactionTemplate;
 final class KeyTransactions {
 
     private final Pool application;
-    private final Pool reserve;
+    private final @Nullable Pool reserve;
 
     /** Uses the application's pool for all work. */
     KeyTransactions(DataSource dataSource, int poolIsolation) {
-        this(dataSource, poolIsolation, dataSource, poolIsolation);
+        this.application = Pool.of(dataSource, poolIsolation);
+        this.reserve = null;
     }
 
     /** {@code reserve} has connections even if all of the application's wait for the locks of a transaction. */
@@ -68,11 +73,30 @@ final class KeyTransactions {
 
     /** As {@link #independently}, for work that a transaction must finish before it can release its locks. */
     <T> T independentlyFromReserve(Function<JdbcTemplate, T> work) {
-        return ExemptWrites.call(() -> reserve.run(work));
+        Duration timeLeft = timeLeft();
+        return ExemptWrites.call(() -> inReserve(timeLeft, work));
     }
 
     /** Runs the work as a branch of the thread's global transaction. In a held one, it has that one's isolation level. */
     <T> T inBranch(Function<JdbcTemplate, T> work) {
-        return reserve.run(work);
+        return inReserve(timeLeft(), work);
+    }
+
+    /** The transaction would abort after a timeout, so the work may wait as long as that transaction may. */
+    private <T> T inReserve(Duration timeLeft, Function<JdbcTemplate, T> work) {
+        if (reserve == null) {
+            return application.run(work);
+        }
+        return reserve.run(jdbc -> {
+            jdbc.execute((Connection connection) -> {
+                EnlistingConnection.extendLimit(connection, timeLeft);
+                return true;
+            });
+            return work.apply(jdbc);
+        });
+    }
+
+    private static Duration timeLeft() {
+        return BranchScope.current().map(BranchScope::timeLeft).orElse(Duration.ZERO);
     }
 }

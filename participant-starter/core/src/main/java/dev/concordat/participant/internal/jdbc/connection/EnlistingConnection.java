@@ -18,6 +18,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -92,6 +93,11 @@ public final class EnlistingConnection extends InterceptingConnection implements
         if (connection.isWrapperFor(EnlistingConnection.class)) {
             connection.unwrap(EnlistingConnection.class).limitedBorrow.lift();
         }
+    }
+
+    /** See {@link LimitedBorrow#extend}. */
+    public static void extendLimit(Connection connection, Duration timeout) throws SQLException {
+        connection.unwrap(EnlistingConnection.class).limitedBorrow.extend(timeout);
     }
 
     /** Keeps the place until the local transaction ends. A held transaction that begins meanwhile has its own use of it. */

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network timeout of a connection that the starter has borrowed from the application's pool, for statements of its own. It is
+ * The network timeout of a connection that the starter has borrowed, for statements of its own. It is
  * set when the pool lends the connection, because a transaction manager sends the first statement.
  */
 public final class LimitedBorrow {
@@ -44,6 +44,20 @@ public final class LimitedBorrow {
      * since they run on a thread of phase two.
      */
     void lift() throws SQLException {
+        watch();
+        restoreTimeout();
+    }
+
+    /** Lets statements that cannot be repeated wait that long in a pool of the starter, unless a failover ends their wait. */
+    void extend(Duration timeout) throws SQLException {
+        if (!target.isLazy()) {
+            watch();
+            restoreTimeout();
+            limit = NetworkTimeouts.raise(target.current(), timeout);
+        }
+    }
+
+    private void watch() throws SQLException {
         if (watched == null && target.locate() instanceof Location.Found found) {
             watched = found.database()
                     .resource()
@@ -51,7 +65,6 @@ public final class LimitedBorrow {
                     .watch()
                     .watch(found.metadata().database(), target.driver());
         }
-        restoreTimeout();
     }
 
     void onBorrow() {

@@ -40,6 +40,11 @@ public final class NetworkTimeouts {
         return set(connection, limit, false);
     }
 
+    /** Sets the network timeout of one of the starter's own connections until the result is closed, to at least {@link #SHORT}. */
+    public static Limit raise(Connection connection, Duration limit) {
+        return set(connection, limit.compareTo(SHORT) > 0 ? limit : SHORT, true);
+    }
+
     /** Runs the work with at most the {@link #SHORT} timeout. */
     public static <T> T briefly(Connection connection, Work<T> work) throws SQLException {
         try (Limit limit = lower(connection, SHORT)) {
@@ -54,7 +59,7 @@ public final class NetworkTimeouts {
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 BorrowedConnection borrowed = new BorrowedConnection(connection);
-                borrowed.restoreOnClose(set(connection, LONG, true));
+                borrowed.restoreOnClose(raise(connection, LONG));
                 return borrowed.view();
             }
         };
