@@ -62,6 +62,10 @@ enum Action {
                 || this == FAILING_WRITE;
     }
 
+    boolean undoes() {
+        return this == ROLLBACK || this == ROLLBACK_TO_SAVEPOINT || this == THROW || this == FAILING_WRITE;
+    }
+
     /** Whether it changes a variable by SQL. */
     boolean assigns() {
         return this == SET || this == SET_CONFIG || this == SET_LOCAL || this == RESET;

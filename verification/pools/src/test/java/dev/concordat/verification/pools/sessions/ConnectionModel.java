@@ -55,6 +55,9 @@ final class ConnectionModel {
     /** The reused statements whose local transaction has ended. */
     final Set<Action> outlivedStatements = EnumSet.noneOf(Action.class);
 
+    /** The reused statements that are older than a call of the schema's setter. */
+    final Set<Action> preparedBeforeSetter = EnumSet.noneOf(Action.class);
+
     private final Set<Action> preparedOutside = EnumSet.noneOf(Action.class);
     private final Set<Action> preparedInTransaction = EnumSet.noneOf(Action.class);
 
@@ -95,7 +98,11 @@ final class ConnectionModel {
         Action action = step.action();
         isOpen = true;
         hasOtherWork |= !action.assigns();
-        calledSetter |= setup.isSchemaSetter(step);
+        if (setup.isSchemaSetter(step)) {
+            calledSetter = true;
+            preparedBeforeSetter.addAll(preparedOutside);
+            preparedBeforeSetter.addAll(preparedInTransaction);
+        }
         hasStaleGetters |= calledSetter && step.assigns(Variable.SCHEMA);
         switch (action) {
             case BEGIN -> autoCommit = false;

@@ -13,6 +13,10 @@ enum Difference {
     ROLLBACK_KEEPS_SET_UP(
             "concepts/differences.md", "On PostgreSQL, a rollback does not undo the set-up of a connection"),
     USE_AFTER_SET_CATALOG("using/multi-tenancy.md", "`setCatalog` and `USE` on the same pool, with MySQL Connector/J"),
+    STATEMENT_AFTER_SET_CATALOG(
+            "using/multi-tenancy.md", "a prepared statement is reused after `setCatalog`, with MySQL Connector/J"),
+    GAP_LOCK_OF_ANOTHER_TENANT(
+            "using/multi-tenancy.md", "On MySQL, an insert that is rolled back leaves such a gap locked"),
     READ_ONLY_ON_MYSQL("concepts/differences.md", "MySQL and MariaDB do not enforce `readOnly` on a later call"),
     READ_ONLY_WRITE_IN_AUTO_COMMIT(
             "concepts/differences.md", "a write after `setReadOnly(true)`, outside a local transaction"),
@@ -77,6 +81,14 @@ enum Difference {
                                 || connection.wouldFail(action));
             case USE_AFTER_SET_CATALOG ->
                 setup.usesConnectorJ() && connection.calledSetter && step.assigns(Variable.SCHEMA);
+            case STATEMENT_AFTER_SET_CATALOG ->
+                setup.usesConnectorJ() && connection.preparedBeforeSetter.contains(action);
+            case GAP_LOCK_OF_ANOTHER_TENANT ->
+                action == Action.SWITCH_TENANT
+                        && setup.usesConnectorJ()
+                        && setup.service().declares()
+                        && setup.chooses(Variable.TENANT)
+                        && leftovers.mayHaveUndoneWrite();
             case READ_ONLY_ON_MYSQL ->
                 !setup.isPostgres()
                         && connection.readOnly

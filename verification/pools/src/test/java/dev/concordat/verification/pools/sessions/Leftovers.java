@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The variables that closed connections have left behind. The reference has one session, and so keeps them all. */
+/** What earlier steps have left behind. The reference has one session, and so keeps all variables of closed connections. */
 final class Leftovers {
 
     private final Setup setup;
@@ -20,6 +20,8 @@ final class Leftovers {
     private final Map<Variable, Difference> inLaterCalls = new EnumMap<>(Variable.class);
 
     private final Set<Integer> usedLevels = new HashSet<>();
+    private boolean hasWritten;
+    private boolean mayHaveUndoneWrite;
 
     Leftovers(Setup setup) {
         this.setup = setup;
@@ -41,6 +43,15 @@ final class Leftovers {
     /** Returns the isolation levels of all earlier statements, one of which has begun the branch. */
     Stream<Integer> levelsBefore(ConnectionModel connection) {
         return Stream.concat(usedLevels.stream(), connection.usedLevels.stream());
+    }
+
+    boolean mayHaveUndoneWrite() {
+        return mayHaveUndoneWrite;
+    }
+
+    void onStep(Action action) {
+        hasWritten |= action.writes();
+        mayHaveUndoneWrite |= hasWritten && action.undoes();
     }
 
     void onClose(ConnectionModel connection) {

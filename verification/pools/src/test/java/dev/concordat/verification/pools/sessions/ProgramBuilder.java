@@ -31,6 +31,7 @@ final class ProgramBuilder {
             return;
         }
         steps.add(step);
+        leftovers.onStep(step.action());
         if (step.action().closes()) {
             leftovers.onClose(connection);
             connection = new ConnectionModel(setup);
