@@ -101,6 +101,12 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Maven resolves the prefix of "mvn spotless:apply" in each module. The root module formats the sources. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.0.0</version>
+      </plugin>
     </plugins>
   </build>
   <profiles>
