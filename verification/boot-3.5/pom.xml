@@ -13,7 +13,7 @@
   <description>Checks the starter against Spring Boot 3.5, and resolves the class path of the bookshop on it</description>
   <properties>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-cloud.version>2025.0.0</spring-cloud.version>
+    <spring-cloud.version>2025.0.3</spring-cloud.version>
   </properties>
   <dependencies>
     <!-- The dependencies of the bookshop. -->
