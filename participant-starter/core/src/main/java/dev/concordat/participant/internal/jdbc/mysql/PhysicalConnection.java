@@ -101,6 +101,8 @@ interface PhysicalConnection {
         /** The driver offers the socket's writer only to a message. This one fails, so that the driver reads no response. */
         @Override
         public void closeSocket() throws SQLException {
+            // Closing an idle TLS socket reads from it for as long as its timeout allows.
+            driver.getClient().setSocketTimeout(1);
             driver.getClient()
                     .execute(
                             (writer, context) -> {
