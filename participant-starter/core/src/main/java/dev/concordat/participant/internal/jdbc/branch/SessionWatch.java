@@ -31,7 +31,7 @@ public final class SessionWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionWatch.class);
     private static final String STALLED =
-            "the database completes no commits, probably because its synchronous standby does not respond";
+            "the database completes no commits, probably because its synchronous standby does not respond or a backup holds a lock";
 
     private final Supplier<BranchStore> store;
     private final PrimaryTracker primary;
@@ -57,7 +57,7 @@ public final class SessionWatch {
     }
 
     /** Watches a session that is about to execute a statement. It also counts as lost if the server does not execute that. */
-    WatchedSession watchVote(DatabaseIdentity database, DriverView driver, long sessionId) {
+    public WatchedSession watchVote(DatabaseIdentity database, DriverView driver, long sessionId) {
         WatchedSession session = new WatchedSession(database, driver, votes::remove);
         votes.put(session, sessionId);
         return session;

@@ -1,7 +1,10 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.internal.jdbc.branch.SessionWatch;
 import dev.concordat.participant.internal.jdbc.branch.WatchedSession;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,27 +47,33 @@ public final class LimitedBorrow {
      * since they run on a thread of phase two.
      */
     void lift() throws SQLException {
-        watch();
+        if (watched == null && target.locate() instanceof Location.Found found) {
+            watched = watchOf(found).watch(found.metadata().database(), target.driver());
+        }
         restoreTimeout();
     }
 
-    /** Lets statements that cannot be repeated wait that long in a pool of the starter, unless a failover ends their wait. */
+    /** Lets statements that cannot be repeated wait that long in a pool of the starter, unless their session is lost. */
     void extend(Duration timeout) throws SQLException {
-        if (!target.isLazy()) {
-            watch();
-            restoreTimeout();
-            limit = NetworkTimeouts.raise(target.current(), timeout);
+        if (target.isLazy() || !(target.locate() instanceof Location.Found found)) {
+            return;
         }
+        restoreTimeout();
+        BorrowedConnection own = target.borrowed();
+        DriverView driver = target.driver();
+        WatchedSession session =
+                watchOf(found).watchVote(found.metadata().database(), driver, driver.sessionId(found.metadata()));
+        NetworkTimeouts.Limit raised = NetworkTimeouts.raise(own.connection(), timeout);
+        limit = () -> {
+            raised.close();
+            session.end().ifPresent(reason -> own.discardOnClose());
+        };
+        // It returns to its pool early if the statements join a held transaction.
+        own.restoreOnClose(limit);
     }
 
-    private void watch() throws SQLException {
-        if (watched == null && target.locate() instanceof Location.Found found) {
-            watched = found.database()
-                    .resource()
-                    .branches()
-                    .watch()
-                    .watch(found.metadata().database(), target.driver());
-        }
+    private static SessionWatch watchOf(Location.Found found) {
+        return found.database().resource().branches().watch();
     }
 
     void onBorrow() {

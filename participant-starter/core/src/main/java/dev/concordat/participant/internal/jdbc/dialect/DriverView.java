@@ -34,6 +34,11 @@ public interface DriverView {
     /** Whether the statement executes in this session; true if that cannot be determined. */
     boolean isSessionOf(Statement statement);
 
+    /** Returns the server's id of this session, which has that metadata. */
+    default long sessionId(ConnectionMetadata session) {
+        return session.backend();
+    }
+
     /** Rolls back this session directly, whichever session its wrapper uses now. */
     void rollBack() throws SQLException;
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.SessionDefaults;
@@ -115,6 +116,12 @@ final class MySqlDriverView implements DriverView {
         } else if (connection != null && !connection.getAutoCommit()) {
             BorrowedConnection.cleanUp(connection, connection::rollback);
         }
+    }
+
+    /** The server's ids are unsigned. */
+    @Override
+    public long sessionId(ConnectionMetadata session) {
+        return Integer.toUnsignedLong((int) id());
     }
 
     @Override

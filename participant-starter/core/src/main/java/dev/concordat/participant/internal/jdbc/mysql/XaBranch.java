@@ -42,8 +42,8 @@ final class XaBranch implements OpenBranch {
         this.driver = (MySqlDriverView) start.driver();
         this.schema = schema;
         this.watchdog = watchdog;
-        // The server enforces the lock timeout. Its session ids are unsigned.
-        this.statementWait = new StatementWait(key, Integer.toUnsignedLong((int) driver.id()), Duration.ZERO);
+        // The server enforces the lock timeout.
+        this.statementWait = new StatementWait(key, driver.sessionId(start.session()), Duration.ZERO);
         this.temporaryTables = new TemporaryTables(schema.database());
         this.ignoredRollbacks = new IgnoredRollbacks(driver, schema.readsRollbacksAtStart());
         this.transaction = new XaTransaction(start, driver, schema, temporaryTables);
