@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Limits the waits of one vote. A statement may take until the transaction's deadline, unless {@link SessionWatch} finds its
- * session lost. If a wrapper hides the driver, which can end the wait, it gets a short timeout instead, and the vote waits without a connection.
+ * session lost. Only the driver can end such a wait. If a wrapper hides it, the statement gets a short timeout instead, and the
+ * vote waits without a connection.
  */
 final class VoteWaits {
 
