@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc.branch;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -141,6 +143,14 @@ public final class EarlyPrepareBranch extends LocalBranch {
                 }
             }
         }
+    }
+
+    @Override
+    public BranchRefusedException onEndedExternally() {
+        transaction().onEnd();
+        markEndedExternally();
+        scope().branches().local().recordVote(id(), Vote.REFUSED);
+        return Refusals.endedExternally(key());
     }
 
     @Override

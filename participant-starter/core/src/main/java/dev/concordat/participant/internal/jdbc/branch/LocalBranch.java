@@ -3,12 +3,10 @@ package dev.concordat.participant.internal.jdbc.branch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
-import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.Vote;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -99,12 +97,7 @@ public abstract class LocalBranch {
      * Handles a database transaction that ended unexpectedly with an unknown outcome: the global transaction must not
      * commit.
      */
-    public BranchRefusedException onEndedExternally() {
-        transaction.onEnd();
-        markEndedExternally();
-        scope.branches().local().recordVote(id, Vote.REFUSED);
-        return Refusals.endedExternally(key());
-    }
+    public abstract BranchRefusedException onEndedExternally();
 
     public final void markEndedExternally() {
         scope.branches()

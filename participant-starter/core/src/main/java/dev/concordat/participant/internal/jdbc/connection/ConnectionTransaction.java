@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
@@ -127,8 +128,7 @@ final class ConnectionTransaction {
     void requireIntact(LocalBranch current) throws SQLException {
         requireSameSession(current);
         if (current.hasEnded()) {
-            state = state.unenlisted();
-            throw current.onEndedExternally();
+            throw onEndedExternally(current);
         }
     }
 
@@ -149,9 +149,16 @@ final class ConnectionTransaction {
     void requireStillOpen(LocalBranch current, DriverView.State before) throws SQLException {
         boolean wasOpen = before == DriverView.State.OPEN || before == DriverView.State.FAILED;
         if (wasOpen && guard.driver().state() == DriverView.State.IDLE) {
-            state = state.unenlisted();
-            throw current.onEndedExternally();
+            throw onEndedExternally(current);
         }
+    }
+
+    /** Held work stays until the application ends it, because only {@link #end} replaces the connection that the pool has got back. */
+    private BranchRefusedException onEndedExternally(LocalBranch current) {
+        if (!(state instanceof ConnectionState.Held)) {
+            state = state.unenlisted();
+        }
+        return current.onEndedExternally();
     }
 
     void setAutoCommit(boolean on) throws SQLException {

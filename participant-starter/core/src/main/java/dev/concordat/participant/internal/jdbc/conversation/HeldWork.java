@@ -261,14 +261,15 @@ public final class HeldWork extends LocalBranch {
         }
     }
 
+    /** The work's own outcome is recorded when the application ends it, as after any other abort. */
     @Override
     public BranchRefusedException onEndedExternally() {
         if (held.hasEnded()) {
-            scope().branches().local().recordVote(id(), Vote.REFUSED);
             return held.conversation().refusal();
         }
         held.abort("it was ended by SQL");
-        return super.onEndedExternally();
+        markEndedExternally();
+        return Refusals.endedExternally(key());
     }
 
     @Override

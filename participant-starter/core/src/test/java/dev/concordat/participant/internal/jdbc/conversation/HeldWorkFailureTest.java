@@ -188,6 +188,7 @@ class HeldWorkFailureTest {
         assertThat(work.hasEnded()).isFalse();
 
         assertThat(work.onEndedExternally()).hasMessageContaining("it is aborted");
+        assertThatThrownBy(work::commit).hasMessageContaining("it is aborted");
 
         assertThat(reason(initiator)).isEqualTo("vote-refused");
     }
