@@ -55,6 +55,7 @@ public final class ConversationFixture implements ApplicationConnection {
     public final HeldTransactions held;
     public final PGConnection driver = mock();
     public volatile DriverView.State state = DriverView.State.OPEN;
+    public volatile boolean singleStatement;
     public volatile Vote vote = Vote.PREPARED;
     public volatile SessionState session = SessionState.INITIAL;
 
@@ -187,7 +188,7 @@ public final class ConversationFixture implements ApplicationConnection {
 
     @Override
     public boolean isSingleStatement() {
-        return false;
+        return singleStatement;
     }
 
     @Override

@@ -324,7 +324,8 @@ public final class HeldWork extends LocalBranch {
     public void endStatement() throws SQLException {
         boolean nestedQuery =
                 isQuery() && !id().equals(key().branch()) && held.conversation().isNested(this);
-        openBranch().failure().ifPresent(this::recordFailedStatement);
+        // A statement that an abort has cancelled is not the cause of that abort.
+        openBranch().failure().filter(any -> !held.hasEnded()).ifPresent(this::recordFailedStatement);
         boolean query = keep();
         if (nestedQuery) {
             scope().branches().local().discard(id());

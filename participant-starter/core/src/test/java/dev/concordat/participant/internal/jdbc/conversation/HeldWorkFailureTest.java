@@ -181,6 +181,18 @@ class HeldWorkFailureTest {
     }
 
     @Test
+    void statementThatAnAbortHasCancelledIsNotReportedAsItsCause() throws SQLException {
+        fixture.singleStatement = true;
+        HeldWork work = fixture.begin(initiator);
+        fixture.held.abortIfHeld(work.key(), "it is aborted");
+        fixture.state = DriverView.State.FAILED;
+
+        assertThatThrownBy(work::endStatement).hasMessageContaining("it is aborted");
+
+        assertThat(reason(initiator)).isEqualTo("vote-refused");
+    }
+
+    @Test
     void transactionThatEndedEarlierReportsTheReason() throws SQLException {
         HeldWork work = fixture.begin(initiator);
         fixture.held.abortIfHeld(work.key(), "it is aborted");
