@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification-boot</artifactId>
-    <version>0.11.0</version>
+    <version>0.12.0</version>
     <relativePath>../boot</relativePath>
   </parent>
   <artifactId>concordat-verification-boot35</artifactId>

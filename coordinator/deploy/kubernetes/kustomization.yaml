@@ -13,7 +13,7 @@ resources:
 
 images:
   - name: concordat-coordinator
-    newTag: 0.11.0
+    newTag: 0.12.0
 
 configMapGenerator:
   - name: concordat-settings
