@@ -58,60 +58,6 @@
 
   <build>
     <plugins>
-      <!-- Installs POMs that lead from the earlier versions to this one. Releases 0.1 to 0.4 had the version 0.1.0-SNAPSHOT.
-           The goal install-file is an aggregator, which in a parallel build can empty the class path of another module. -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <executions>
-          <execution>
-            <id>relocations</id>
-            <phase>install</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <skip>${maven.install.skip}</skip>
-              <target>
-                <macrodef name="relocate">
-                  <attribute name="name"/>
-                  <attribute name="from"/>
-                  <attribute name="template" default="jar"/>
-                  <sequential>
-                    <copy file="src/relocations/@{template}.xml" overwrite="true"
-                      tofile="${settings.localRepository}/dev/concordat/concordat-@{name}/@{from}/concordat-@{name}-@{from}.pom">
-                      <filterset>
-                        <filter token="artifact" value="concordat-@{name}"/>
-                        <filter token="old" value="@{from}"/>
-                        <filter token="version" value="${project.version}"/>
-                      </filterset>
-                    </copy>
-                  </sequential>
-                </macrodef>
-                <macrodef name="release">
-                  <attribute name="version"/>
-                  <sequential>
-                    <relocate name="spring-boot-starter" from="@{version}"/>
-                    <relocate name="spring-boot3-starter" from="@{version}"/>
-                    <relocate name="participant-core" from="@{version}"/>
-                    <relocate name="test" from="@{version}"/>
-                    <relocate name="outbox" from="@{version}"/>
-                    <relocate name="protocol" from="@{version}"/>
-                    <relocate name="db-migrations" from="@{version}"/>
-                    <relocate name="version-check" from="@{version}"/>
-                    <relocate name="bom" from="@{version}" template="bom"/>
-                  </sequential>
-                </macrodef>
-                <release version="0.1.0-SNAPSHOT"/>
-                <release version="0.5.0"/>
-                <release version="0.6.0"/>
-                <release version="0.7.0"/>
-                <release version="0.8.0"/>
-                <release version="0.9.0"/>
-                <release version="0.10.0"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.1.4</version>
