@@ -35,7 +35,7 @@ jobs:
       - run: apt-get update -q && apt-get install -y -q ca-certificates git maven procps
       - uses: actions/checkout@v5
         with:
-          # The mixed-version tests build earlier releases.
+          # ReleasedVersionsIT builds the latest release.
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-java@v5

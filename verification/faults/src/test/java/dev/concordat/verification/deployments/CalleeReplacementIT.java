@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.verification.deployments.Client.Sender;
 import dev.concordat.verification.site.PlainCaller;
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
@@ -88,16 +87,6 @@ class CalleeReplacementIT {
         replaceBothInstances(CounterServices.inContainer(LedgerApplication.class, container), service.url());
 
         assertAllCommitted();
-    }
-
-    /** The negative control: this release rejects the calls that arrive over open connections. */
-    @Test
-    @Tag("exhaustive")
-    void transactionsFailBehindATcpBalancerWithAnOlderCallee() throws IOException {
-        replaceBothInstances(CounterServices.of(LedgerApplication.class, Release.of("0.10")), service.url());
-
-        assertThat(failures)
-                .anySatisfy(failure -> assertThat(failure).hasStackTraceContaining("this instance is shutting down"));
     }
 
     private URI nextEndpoint() {

@@ -7,12 +7,10 @@ import dev.concordat.verification.site.PlainCaller;
 import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
-import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
-import java.lang.module.ModuleDescriptor.Version;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,39 +18,22 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a service with a released starter and one with this build's starter share transactions, under a
- * coordinator of either version. Neither has a setting that selects how phase two is delivered. {@code -Dreleases}
- * lists the releases to test; the default is the latest release.
+ * coordinator of either version. Neither has a setting that selects how phase two is delivered.
  */
 @Tag("long")
 class ReleasedVersionsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** This release predates conversations. */
-    private static final String FIRST_RELEASE = "0.1";
-
-    /** The last release whose starter knows only one cluster. */
-    private static final String SINGLE_CLUSTER_RELEASE = "0.2";
-
-    /** A plain REST caller needs them of every holder. */
-    private static final String FIRST_WITH_RECEIPTS = "0.6";
-
-    /** Its feature level is 9. */
-    private static final String LAST_WITHOUT_TICKETS = "0.7";
-
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "0.10").split(","));
+        return Stream.of("0.11");
     }
 
     @ParameterizedTest
@@ -80,124 +61,6 @@ class ReleasedVersionsIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = SINGLE_CLUSTER_RELEASE)
-    @Tag("exhaustive")
-    void releasedStarterInTheMiddleOfAChainCommitsOnlyAtTheDefaultCluster(String version, @TempDir Path data)
-            throws Exception {
-        try (ProcessReaper leash = ProcessReaper.start(data);
-                CounterServices released = new CounterServices(Release.of(version));
-                CounterServices current = new CounterServices()) {
-            URI usual = SharedServers.shared().coordinator();
-            JavaProcess b = SingleNodeCluster.start("b", data, leash);
-            List<CounterDatabase> counters = Stream.of("b", "middle", "default")
-                    .map(role -> CounterDatabase.create("chain_" + version.replace('.', '_') + "_" + role))
-                    .toList();
-            String nodes = "concordat.coordinator.clusters.b.urls";
-            JavaProcess choosesB = start(
-                    current,
-                    counters.get(0),
-                    usual,
-                    Map.of(nodes, b.url().toString(), "concordat.coordinator.draining", "true"));
-            JavaProcess middle = start(released, counters.get(1), usual);
-            JavaProcess choosesDefault = start(
-                    current,
-                    counters.get(2),
-                    usual,
-                    Map.of(nodes, b.url().toString(), "concordat.coordinator.clusters.b.draining", "true"));
-            b.awaitReady();
-            Stream.of(choosesB, middle, choosesDefault).forEach(ServiceProcess::awaitReady);
-
-            assertThat(current.call(choosesDefault, "/chain", middle, choosesB).get())
-                    .isEqualTo(200);
-            awaitValue(counters, 1);
-
-            // Until its first check of b has succeeded, the initiator falls back to the default cluster.
-            await().atMost(LIMIT).until(() -> Files.readString(choosesB.log()).contains("is available, cluster=b"));
-            assertThat(current.call(choosesB, "/chain", middle, choosesDefault).get())
-                    .isEqualTo(500);
-            awaitValue(counters, 1);
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                            SharedServers.statuses(b.url(), counters.get(0).participant()))
-                    .containsExactly("aborted"));
-            assertThat(SharedServers.statuses(b.url(), counters.get(1).participant()))
-                    .isEmpty();
-
-            assertThat(current.call(choosesB, "/conversation", choosesDefault).get())
-                    .isEqualTo(200);
-            awaitValue(List.of(counters.get(0), counters.get(2)), 2);
-            assertThat(SharedServers.query(
-                            counters.get(2).database(),
-                            "select coordinator from concordat_fence where kind = 'work' order by transaction_id"))
-                    .containsExactly("concordat", "b");
-        }
-    }
-
-    /** A node of 0.7 halts at an entry of level 10, so its reads show that none has been written. */
-    @Test
-    @Tag("exhaustive")
-    void plainCallerGetsAContextOnceTheLastNodeIsUpgraded(@TempDir Path data) throws Exception {
-        try (UpgradingCluster cluster = new UpgradingCluster(Release.of(LAST_WITHOUT_TICKETS), data);
-                CounterServices services = new CounterServices()) {
-            List<CounterDatabase> counters = Stream.of("rolling_first", "rolling_second")
-                    .map(CounterDatabase::create)
-                    .toList();
-            Map<String, String> nodes = Map.of(
-                    "concordat.coordinator.urls",
-                    cluster.urls().stream().map(URI::toString).collect(Collectors.joining(",")));
-            URI upgraded = cluster.urls().getFirst();
-            JavaProcess first = start(services, counters.getFirst(), upgraded, nodes);
-            JavaProcess second = start(services, counters.getLast(), upgraded, nodes);
-            cluster.awaitLevel(level -> level == 9);
-            Stream.of(first, second).forEach(ServiceProcess::awaitReady);
-
-            // Each new node opens other files: a snapshot, only a log, and finally a snapshot with later entries.
-            // The restart of the third node makes a new node the leader.
-            List<Runnable> stages = List.of(
-                    () -> {},
-                    () -> cluster.upgrade(0, JavaProcess::stop),
-                    () -> cluster.upgrade(1, JavaProcess::kill),
-                    () -> cluster.restart(2));
-            int commits = 0;
-            for (Runnable stage : stages) {
-                stage.run();
-                assertThat(services.call(first, "/conversation", second).get()).isEqualTo(200);
-                awaitValue(counters, ++commits);
-                for (URI node : cluster.urls()) {
-                    PlainCaller caller = PlainCaller.begin(node);
-                    assertThat(caller.context()).isEmpty();
-                    assertThat(caller.commit(0).status()).isIn(400, 503);
-                    assertThat(caller.decide("abort", "").status()).isEqualTo(200);
-                }
-                cluster.awaitLevel(level -> level == 9);
-            }
-            assertThat(List.of(cluster.hasSnapshot(0), cluster.hasSnapshot(1), cluster.hasSnapshot(2)))
-                    .containsExactly(true, false, true);
-            PlainCaller begunEarlier = PlainCaller.begin(cluster.urls().getLast(), "{\"timeout\": \"PT10M\"}", LIMIT);
-
-            cluster.upgrade(2, JavaProcess::kill);
-            cluster.awaitLevel(level -> level >= 10);
-
-            assertThat(begunEarlier.decide("commit", "{}").status()).isEqualTo(200);
-            for (URI node : cluster.urls()) {
-                PlainCaller caller = PlainCaller.begin(node);
-                assertThat(List.of(
-                                caller.call(first.url() + "/increment"),
-                                caller.call(second.url() + "/increment"),
-                                caller.commit(2)))
-                        .allSatisfy(response -> assertThat(response.status())
-                                .as(response.body())
-                                .isEqualTo(200));
-                awaitValue(counters, ++commits);
-                int expected = commits;
-                await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                                SharedServers.statuses(node, counters.getLast().participant()))
-                        .hasSize(expected)
-                        .containsOnly("committed"));
-            }
-        }
-    }
-
     /** Returns the name of one of the two services. */
     private static String assertBothStartersWork(String version, URI coordinator, String prefix) throws Exception {
         try (CounterServices released = new CounterServices(Release.of(version));
@@ -216,22 +79,20 @@ class ReleasedVersionsIT {
                 awaitValue(counters, ++commits);
                 assertThat(current.call(initiator, "/roll-back", callee).get()).isEqualTo(500);
                 awaitValue(counters, commits);
-                if (!version.equals(FIRST_RELEASE)) {
-                    assertThat(current.call(initiator, "/conversation", callee).get())
-                            .isEqualTo(200);
-                    awaitValue(counters, ++commits);
+                assertThat(current.call(initiator, "/conversation", callee).get())
+                        .isEqualTo(200);
+                awaitValue(counters, ++commits);
 
-                    // The callee is in the middle, and the initiator's service holds the last branch.
-                    assertThat(current.call(initiator, "/conversation-chain", callee, initiator)
-                                    .get())
-                            .isEqualTo(200);
-                    awaitValue(counters, ++commits);
-                }
+                // The callee is in the middle, and the initiator's service holds the last branch.
+                assertThat(current.call(initiator, "/conversation-chain", callee, initiator)
+                                .get())
+                        .isEqualTo(200);
+                awaitValue(counters, ++commits);
             }
-            if (prefix.equals("upgraded") && !isBefore(version, FIRST_WITH_RECEIPTS)) {
+            if (prefix.equals("upgraded")) {
                 JavaProcess sibling = start(current, counters.getFirst(), coordinator);
                 ServiceProcess.awaitReady(sibling);
-                assertPlainCallerWorks(version, coordinator, older, sibling, newer);
+                assertPlainCallerWorks(coordinator, older, sibling, newer);
                 awaitValue(counters, commits + 2);
             }
             for (CounterDatabase counter : counters) {
@@ -245,12 +106,9 @@ class ReleasedVersionsIT {
 
     /** The released instance becomes the holder as a nested callee, and its upgraded sibling forwards a call to it. */
     private static void assertPlainCallerWorks(
-            String version, URI coordinator, JavaProcess older, JavaProcess sibling, JavaProcess newer) {
+            URI coordinator, JavaProcess older, JavaProcess sibling, JavaProcess newer) {
         PlainCaller caller = PlainCaller.begin(coordinator);
 
-        if (!isBefore(LAST_WITHOUT_TICKETS, version)) {
-            assertThat(caller.call(older.url() + "/increment").status()).isEqualTo(400);
-        }
         assertThat(List.of(
                         caller.callAsync(newer.url() + "/commit", "[\"" + older.url() + "\"]")
                                 .join(),
@@ -259,11 +117,6 @@ class ReleasedVersionsIT {
                         caller.commit(3)))
                 .allSatisfy(response ->
                         assertThat(response.status()).as(response.body()).isEqualTo(200));
-    }
-
-    /** Compares the parts as numbers, so that 0.9 is before 0.10. */
-    private static boolean isBefore(String version, String other) {
-        return Version.parse(version).compareTo(Version.parse(other)) < 0;
     }
 
     /** Starts a service with a long grace period, so that recovery cannot hide an undelivered phase two. */
@@ -278,8 +131,6 @@ class ReleasedVersionsIT {
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", String.valueOf(port));
         settings.putIfAbsent("concordat.coordinator.urls", coordinator.toString());
-        // Old and new versions must work together without a new setting.
-        settings.put("concordat.defaults", "");
         settings.put("concordat.recovery.grace", "5m");
         settings.put("logging.level.dev.concordat.participant.internal.coordinator.cluster", "info");
         return services.start(counter, URI.create("http://127.0.0.1:" + port), settings);

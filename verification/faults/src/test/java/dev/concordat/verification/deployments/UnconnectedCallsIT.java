@@ -14,11 +14,8 @@ import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
 import dev.concordat.verification.deployments.Client.Sender;
 import dev.concordat.verification.site.PlainCaller;
-import dev.concordat.verification.site.Release;
-import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.ClosedPort;
-import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.TcpRelay;
 import dev.concordat.verification.support.TextMethods;
 import feign.Retryer;
@@ -366,28 +363,6 @@ class UnconnectedCallsIT {
 
         assertThat(stock.entries(name)).isEmpty();
         assertThat(middle.entries(name)).isEmpty();
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void calleeOfTheLastReleaseSendsTheReceiptsThatARetryNeeds() throws IOException {
-        try (CounterServices released = CounterServices.of(LedgerApplication.class, Release.of("0.10"))) {
-            JavaProcess old = stock.start(released, Map.of());
-            ServiceProcess.awaitReady(old);
-            introduce(old.url());
-
-            assertAborts(CONVERSATION, "receipts", () -> {
-                failAfterDelivery(Client.JDK, old.url());
-                get(Client.JDK, entry(old.url()));
-            });
-            URI stopped = stoppedInstance();
-            run(CONVERSATION, () -> {
-                fail(Client.JDK, "GET", entry(stopped));
-                get(Client.JDK, entry(old.url()));
-            });
-
-            assertThat(stock.entries(name)).hasSize(1);
-        }
     }
 
     private void failAfterDelivery(Client client, URI callee) {

@@ -50,7 +50,7 @@ class ForwardedCallsIT {
     private final HttpClient http = new Http(LIMIT, authority.issue("customer").sslContext(authority)).client();
     private final Signatures signatures = new Signatures(List.of(ScriptServices.SECRET), false, InstantSource.system());
     private final ScriptServices services =
-            new ScriptServices(null, SharedServers.shared().coordinator());
+            new ScriptServices(SharedServers.shared().coordinator());
     private final AtomicInteger numbers = new AtomicInteger();
     private JavaProcess withBundle;
     private JavaProcess withoutBundle;

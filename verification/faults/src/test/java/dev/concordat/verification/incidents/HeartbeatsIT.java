@@ -71,7 +71,7 @@ class HeartbeatsIT {
                 .map(node -> SharedServers.launcher()
                         .start(node.withOwnUrl(), Path.of("target/site-logs", node.name() + ".log"), reaper))
                 .toList();
-        services = new ScriptServices(null, nodes.getFirst().url());
+        services = new ScriptServices(nodes.getFirst().url());
         relays = nodes.stream().map(this::relayTo).toList();
         orders = services.start(orderRows, settings(relays.stream().map(TcpRelay::url)));
         stock = services.start(stockRows, settings(nodes.stream().map(JavaProcess::url)));

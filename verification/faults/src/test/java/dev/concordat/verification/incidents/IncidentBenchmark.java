@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.faults.Fault;
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs everyday incidents under five orders a second, and prints how many of those failed or were late. Three sites have each
+ * Runs everyday incidents under five orders a second, and prints how many of those failed or were late. Two sites have each
  * incident at the same time, so that they share the machine's noise. See docs/internals/benchmarks.md.
  */
 class IncidentBenchmark {
@@ -62,13 +61,11 @@ class IncidentBenchmark {
 
     @Test
     void incidents() throws IOException, InterruptedException {
-        sites.add(new IncidentSite(Release.of("0.6"), MINIMUM_SLOTS, DEFAULTS));
-        sites.add(new IncidentSite(null, MINIMUM_SLOTS, DEFAULTS));
-        sites.add(new IncidentSite(null, 200, RECOMMENDED));
+        sites.add(new IncidentSite(MINIMUM_SLOTS, DEFAULTS));
+        sites.add(new IncidentSite(200, RECOMMENDED));
         warmUp(WARM_UP_ORDERS);
 
-        System.out.println(
-                "| failed / late / sent | 0.6.0 | this version | with the recommended values |\n|---|---|---|---|");
+        System.out.println("| failed / late / sent | with the defaults | with the recommended values |\n|---|---|---|");
         measure("no incident", site -> after(10, orders(site)));
         measure(
                 "a method waits 5 s for a third party, 2.5 times a second",
@@ -93,7 +90,7 @@ class IncidentBenchmark {
     void oppositeLockOrders() throws IOException {
         Map<String, String> settings = new HashMap<>(DEFAULTS);
         settings.put("concordat.participant.mysql-deadlock-detection", "true");
-        sites.add(new IncidentSite(null, MINIMUM_SLOTS, settings));
+        sites.add(new IncidentSite(MINIMUM_SLOTS, settings));
         warmUp(WARM_UP_ORDERS);
 
         measure(DEADLOCK, site -> deadlocks(site, 10));
@@ -102,7 +99,7 @@ class IncidentBenchmark {
     /** Kills and freezes an initiator that has the default timeout of 30 s. */
     @Test
     void silentInitiator() throws IOException {
-        sites.add(new IncidentSite(null, MINIMUM_SLOTS, DEFAULTS));
+        sites.add(new IncidentSite(MINIMUM_SLOTS, DEFAULTS));
         warmUp(WARM_UP_ORDERS);
         measureInitiatorFaults();
     }
@@ -110,7 +107,7 @@ class IncidentBenchmark {
     /** Pauses a callee for longer than its callers' read timeout, while they all want one of its rows. */
     @Test
     void pausedCallee() throws IOException {
-        sites.add(new IncidentSite(null, MINIMUM_SLOTS, Map.of("spring.http.clients.read-timeout", "2s")));
+        sites.add(new IncidentSite(MINIMUM_SLOTS, Map.of("spring.http.clients.read-timeout", "2s")));
         warmUp(WARM_UP_ORDERS);
         measure("a stock instance pauses for 3 s, and 20 orders a second want one row", IncidentBenchmark::pauseStock);
     }

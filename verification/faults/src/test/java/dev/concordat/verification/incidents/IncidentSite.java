@@ -6,7 +6,6 @@ import static dev.concordat.verification.site.ServiceProcess.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.CoordinatorNode;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A coordinator, two order instances, two stock instances behind nginx on PostgreSQL, and a payment service on MariaDB. */
 final class IncidentSite implements AutoCloseable {
@@ -56,14 +54,14 @@ final class IncidentSite implements AutoCloseable {
     /** Where new transactions call the stock service. */
     volatile URI stockUrl;
 
-    /** {@code release} is null for this build, and {@code slots} is PostgreSQL's {@code max_prepared_transactions}. */
-    IncidentSite(@Nullable Release release, int slots, Map<String, String> settings) throws IOException {
+    /** {@code slots} is PostgreSQL's {@code max_prepared_transactions}. */
+    IncidentSite(int slots, Map<String, String> settings) throws IOException {
         this.settings = settings;
         SharedServers.execute(postgres.admin(), "alter system set max_prepared_transactions = " + slots);
         postgres.stop();
         postgres.restart();
-        coordinator = startCoordinator(release);
-        services = new ScriptServices(release, coordinator.url());
+        coordinator = startCoordinator();
+        services = new ScriptServices(coordinator.url());
         orderRows = withItems(postgres.createDatabase("orders"));
         stockRows = withItems(postgres.createDatabase("stock"));
         paymentRows = withItems(mariaDb.grantLockViews(mariaDb.createDatabase("payment")));
@@ -73,11 +71,9 @@ final class IncidentSite implements AutoCloseable {
         repair();
     }
 
-    private JavaProcess startCoordinator(@Nullable Release release) {
+    private JavaProcess startCoordinator() {
         CoordinatorNode node = CoordinatorNode.single("coordinator-" + data.getFileName(), data.resolve("log"));
-        return release == null
-                ? SharedServers.launcher().start(node, Path.of("target/site-logs", node.name() + ".log"), reaper)
-                : release.start(node, reaper);
+        return SharedServers.launcher().start(node, Path.of("target/site-logs", node.name() + ".log"), reaper);
     }
 
     void replaceStocks(Map<String, String> extra) {

@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 class IncidentsIT {
 
     private final URI coordinator = SharedServers.shared().coordinator();
-    private final ScriptServices services = new ScriptServices(null, coordinator);
+    private final ScriptServices services = new ScriptServices(coordinator);
     private final Database orderRows = withItems(SharedServers.shared().createDatabase("incident_orders"));
     private final LocalMySql mariaDb = LocalMySql.start();
     private final Database stockRows = withItems(mariaDb.createDatabase("incident_stock"));

@@ -2,7 +2,6 @@ package dev.concordat.verification.incidents;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
@@ -16,7 +15,6 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Starts and calls processes of {@link ScriptApplication}, with the README's settings and default pools. Closing kills them. */
 final class ScriptServices implements AutoCloseable {
@@ -43,22 +40,14 @@ final class ScriptServices implements AutoCloseable {
     private final ProcessReaper reaper = ProcessReaper.start(directory);
     private final Path jar;
     private final URI coordinator;
-    private final Map<String, String> recommended;
 
-    /** {@code release} is null for the starter of this build. */
-    ScriptServices(@Nullable Release release, URI coordinator) throws IOException {
-        List<Path> entries = new ArrayList<>(release == null ? List.of() : release.starter());
-        ServiceJar.classPath().stream()
+    ScriptServices(URI coordinator) throws IOException {
+        List<Path> entries = ServiceJar.classPath().stream()
                 .filter(entry ->
                         !UNUSED.matcher(String.valueOf(entry.getFileName())).find())
-                .filter(entry -> release == null || Release.isShared(entry))
-                .forEach(entries::add);
+                .toList();
         this.jar = ServiceJar.of(ScriptApplication.class, entries, directory);
         this.coordinator = coordinator;
-        // Starters up to 0.7 ignore concordat.defaults.
-        this.recommended = release == null
-                ? Map.of("concordat.defaults", "2027-3")
-                : Map.of("concordat.single-transaction", "true", "concordat.strict", "true");
     }
 
     static Database withItems(Database database) {
@@ -98,7 +87,7 @@ final class ScriptServices implements AutoCloseable {
         settings.put("spring.datasource.password", database.password());
         settings.put("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.putAll(recommended);
+        settings.put("concordat.defaults", "2027-3");
         settings.put("concordat.propagation.secrets", SECRET);
         settings.putAll(extra);
         return ServiceProcess.start(

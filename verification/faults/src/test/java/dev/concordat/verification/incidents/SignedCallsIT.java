@@ -1,7 +1,5 @@
 package dev.concordat.verification.incidents;
 
-import static dev.concordat.verification.incidents.ScriptApplication.COMMITTED;
-import static dev.concordat.verification.incidents.ScriptServices.call;
 import static dev.concordat.verification.incidents.ScriptServices.isLocked;
 import static dev.concordat.verification.incidents.ScriptServices.withItems;
 import static dev.concordat.verification.incidents.ScriptServices.writes;
@@ -9,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -28,13 +24,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which callers can put a request into a transaction, also during an upgrade from 0.6. */
+/** Tests which callers can put a request into a transaction. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SignedCallsIT {
 
     private final SharedServers servers = SharedServers.shared();
-    private final ScriptServices services = new ScriptServices(null, servers.coordinator());
+    private final ScriptServices services = new ScriptServices(servers.coordinator());
     private final Database orderRows = withItems(servers.createDatabase("signed_orders"));
     private final Database stockRows = withItems(servers.createDatabase("signed_stock"));
     private final JavaProcess orders = services.start(
@@ -65,6 +61,7 @@ class SignedCallsIT {
                 .contains("invalid-signature", "403");
         assertThat(isLocked(stockRows, 1)).isFalse();
         assertThat(writes(stockRows, 1)).isZero();
+        assertThat(stock.log()).content().contains("Refused a call").doesNotContain(ScriptServices.SECRET);
     }
 
     @Test
@@ -88,30 +85,6 @@ class SignedCallsIT {
                                 "try http://localhost:" + stock.url().getPort() + "/paused")
                         .join())
                 .contains("unlisted-host", "has no signature", "concordat.propagation.hosts");
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void releasedStarterAcceptsSignedCallsAndItsOwnNeedTheTransitionalSetting() throws Exception {
-        try (ScriptServices released = new ScriptServices(Release.of("0.6"), servers.coordinator())) {
-            Database olderRows = withItems(servers.createDatabase("signed_older"));
-            JavaProcess older = released.start(olderRows, Map.of());
-            ServiceProcess.awaitReady(older);
-
-            assertThat(services.run(stock, "signed", "write 4", call(older.url(), 4), call(orders.url(), 4))
-                            .join())
-                    .isEqualTo(COMMITTED);
-            assertThat(services.run(older, "accepted", "write 4", call(orders.url(), 4))
-                            .join())
-                    .isEqualTo(COMMITTED);
-            assertThat(services.run(older, "refused", "write 4", "try " + stock.url() + "/rows/4")
-                            .join())
-                    .contains("invalid-signature");
-
-            assertThat(Stream.of(olderRows, orderRows, stockRows).map(rows -> writes(rows, 4)))
-                    .containsExactly(2, 2, 1);
-            assertThat(Files.readString(stock.log())).contains("Refused a call").doesNotContain(ScriptServices.SECRET);
-        }
     }
 
     private static String context(Duration ahead, String parameters) {

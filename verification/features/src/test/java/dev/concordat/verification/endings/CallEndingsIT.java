@@ -7,7 +7,6 @@ import dev.concordat.verification.endings.app.Caller;
 import dev.concordat.verification.endings.app.Ending;
 import dev.concordat.verification.endings.app.Surrounding;
 import dev.concordat.verification.site.PlainCaller;
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Http;
@@ -51,8 +50,8 @@ class CallEndingsIT {
     void start() throws IOException {
         directory = Files.createTempDirectory("concordat-endings-");
         reaper = ProcessReaper.start(directory);
-        boot3 = Service.start("endings3", "3.5", List.of(), "2027-3", directory, reaper);
-        boot4 = Service.start("endings4", "4.2", List.of(), "2027-3", directory, reaper);
+        boot3 = Service.start("endings3", "3.5", "2027-3", directory, reaper);
+        boot4 = Service.start("endings4", "4.2", "2027-3", directory, reaper);
         ServiceProcess.awaitReady(boot3.process());
         ServiceProcess.awaitReady(boot4.process());
     }
@@ -111,7 +110,7 @@ class CallEndingsIT {
     /** Also the negative control: without the check, the rule is violated. */
     @Test
     void earlierDefaultsOnlyWarn() throws Exception {
-        try (Service lenient = Service.start("endings2027", "4.2", List.of(), "2027", directory, reaper)) {
+        try (Service lenient = Service.start("endings2027", "4.2", "2027", directory, reaper)) {
             ServiceProcess.awaitReady(lenient.process());
             EndingCase hidden =
                     new EndingCase(Ending.THROWS, Surrounding.ERROR_PAGE_SUCCEEDS, Caller.REST_CLIENT, false);
@@ -122,19 +121,6 @@ class CallEndingsIT {
                     .startsWith("0 rows");
             assertThat(lenient.process().log()).content().contains("abort-on-undone-call=false) aborts", "/THROWS");
             assertThat(violations(boot4, lenient, CallEndingsIT::isSimple)).isEmpty();
-        }
-    }
-
-    @Test
-    void releasedStarterWorksOnEitherSide() throws Exception {
-        try (Service released =
-                Service.start("endings08", "4.2", Release.of("0.8").starter(), "2027", directory, reaper)) {
-            ServiceProcess.awaitReady(released.process());
-            List<Ending> correctThere = List.of(Ending.RETURNS, Ending.REDIRECT_VIEW, Ending.THROWS, Ending.INVALID);
-
-            assertThat(violations(released, boot4, CallEndingsIT::isSimple)).isEmpty();
-            assertThat(violations(boot4, released, each -> isSimple(each) && correctThere.contains(each.ending())))
-                    .isEmpty();
         }
     }
 

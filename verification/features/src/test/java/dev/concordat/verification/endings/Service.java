@@ -29,9 +29,8 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
     private static final Pattern UNUSED =
             Pattern.compile("hibernate|jpa|persistence|-data-|-orm|spring-cloud|feign|aspect|netty");
 
-    /** Starts it without waiting. {@code starter} has the jars of a release, or none for this build. */
-    static Service start(
-            String name, String boot, List<Path> starter, String defaults, Path parent, ProcessReaper reaper)
+    /** Starts it without waiting. */
+    static Service start(String name, String boot, String defaults, Path parent, ProcessReaper reaper)
             throws IOException {
         Database database = SharedServers.shared().createDatabase(name);
         SharedServers.execute(database, "create table item (name text)");
@@ -56,26 +55,23 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
                 SharedServers.shared().coordinator().toString());
         settings.put("concordat.propagation.hosts", url.getHost());
         settings.put("concordat.propagation.secrets", SECRET);
-        Path jar = jar(boot, starter, parent.resolve(name));
+        Path jar = jar(boot, parent.resolve(name));
         return new Service(
                 ServiceProcess.start(name, jar, List.of("-Xmx256m"), settings, url, reaper),
                 database,
                 new StatusProxy(url));
     }
 
-    private static Path jar(String boot, List<Path> starter, Path directory) throws IOException {
+    private static Path jar(String boot, Path directory) throws IOException {
         Path classes = Files.createDirectories(directory.resolve("classes"));
         String application = EndingsApplication.class.getPackageName().replace('.', '/');
         FileSystemUtils.copyRecursively(Path.of("target/test-classes", application), classes.resolve(application));
-        List<Path> classPath = new ArrayList<>(starter);
-        classPath.add(classes);
+        List<Path> classPath = new ArrayList<>(List.of(classes));
         Stream.of(Files.readString(Path.of("../boot-" + boot, "target/classpath.txt"))
                         .strip()
                         .split(File.pathSeparator))
                 .map(Path::of)
                 .filter(jar -> !UNUSED.matcher(jar.getFileName().toString()).find())
-                .filter(jar ->
-                        starter.isEmpty() || !jar.getFileName().toString().startsWith("concordat-"))
                 .forEach(classPath::add);
         return ServiceJar.of(EndingsApplication.class, classPath, directory);
     }

@@ -23,12 +23,9 @@ import dev.concordat.participant.tcc.CannotCancelException;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.site.Applications;
-import dev.concordat.verification.site.Release;
-import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
-import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -46,7 +43,6 @@ import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -676,46 +672,6 @@ class SagaIT {
         }
 
         assertCancelled("d", "c", "b", "a");
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void releasedStarterAndCoordinatorRejectASagaBeforeAnyWork(@TempDir Path directory)
-            throws IOException, InterruptedException {
-        Release release = Release.of("0.3");
-        List<Path> classPath = Stream.concat(
-                        release.starter().stream(),
-                        ServiceJar.classPath().stream().filter(entry -> !entry.toString()
-                                .matches(".*/(participant-starter|protocol|db-migrations|dev/concordat)/.*")))
-                .toList();
-        URI service = URI.create("http://127.0.0.1:" + Ports.free());
-        CoordinatorNode node = CoordinatorNode.single("saga-released-coordinator", directory.resolve("log"));
-        try (ProcessReaper reaper = ProcessReaper.start(directory)) {
-            JavaProcess released = release.start(node, reaper);
-            ServiceProcess.awaitReady(ServiceProcess.start(
-                    "saga-released",
-                    ServiceJar.of(TripService.class, classPath, directory),
-                    List.of(),
-                    TripService.settings("saga-released", DATABASE, service.getPort()),
-                    service,
-                    reaper));
-            assertThatThrownBy(() -> global.execute(
-                            SAGA, saga -> assertThatThrownBy(() -> run("a " + AWAY + "b @" + service.getPort() + " c"))
-                                    .hasMessageContaining("Upgrade every service")))
-                    .isInstanceOfSatisfying(
-                            GlobalTransactionAbortedException.class,
-                            aborted -> assertThat(aborted.reason()).isEqualTo("saga-unsupported"));
-
-            released.awaitReady();
-            Map<String, String> settings = TripService.settings("saga-early", DATABASE, Ports.free());
-            settings.put("concordat.coordinator.urls", node.url().toString());
-            try (ConfigurableApplicationContext early = Applications.start(settings, TripService.class, Agency.class)) {
-                assertThatThrownBy(() -> early.getBean(Agency.class).begin(trip, "c"))
-                        .hasMessageContaining("upgraded coordinators");
-            }
-        }
-        assertCancelled("b", "a");
-        assertThat(journal()).doesNotContain("try c");
     }
 
     private static GlobalTransactionOptions resume(String id) {

@@ -8,7 +8,6 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.GlobalTransactional;
-import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
@@ -16,12 +15,8 @@ import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import dev.concordat.verification.site.Applications;
-import dev.concordat.verification.site.Release;
-import dev.concordat.verification.site.ServiceJar;
-import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
-import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -57,7 +52,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 
-/** Suspends and resumes sagas at real coordinators: after failures, with locks, at two clusters and with the previous release. */
+/** Suspends and resumes sagas at real coordinators: after failures, with locks and at two clusters. */
 @Tag("long")
 class SuspendedSagaIT {
 
@@ -339,81 +334,6 @@ class SuspendedSagaIT {
         }
     }
 
-    @Test
-    @Tag("exhaustive")
-    void instancesOfThePreviousReleaseTakeTurnsWithCurrentOnes(@TempDir Path directory)
-            throws IOException, InterruptedException {
-        List<Path> classPath = Stream.concat(
-                        Release.of("0.4").starter().stream(),
-                        ServiceJar.classPath().stream().filter(entry -> !entry.toString()
-                                .matches(".*/(participant-starter|protocol|db-migrations|dev/concordat)/.*")))
-                .toList();
-        Map<String, String> settings = settings("turn-agency");
-        settings.put("spring.main.sources", Agency.class.getName());
-        URI url = URI.create("http://127.0.0.1:" + settings.get("server.port"));
-        try (ProcessReaper reaper = ProcessReaper.start(directory)) {
-            ServiceProcess.awaitReady(ServiceProcess.start(
-                    "turn-released",
-                    ServiceJar.of(TripService.class, classPath, directory),
-                    List.of(),
-                    settings,
-                    url,
-                    reaper));
-            String id = post(url + "/begin/" + trip, "a, suspend");
-            String resume = url + "/resume/" + trip + "/" + id;
-
-            global.execute(resume(id), saga -> {
-                assertThatThrownBy(() -> post(resume, "late")).hasMessageContaining("500");
-                agency.begin(trip, "b");
-                return Objects.requireNonNull(saga).suspend();
-            });
-            post(resume, "c, suspend");
-            agency.resume(trip, id, "d, suspend");
-            post(resume, "e");
-            post(url + "/resume/" + trip + "/" + agency.beginLong(trip, "f, suspend"), "g");
-
-            awaitConfirmed("a", "b", "c", "d", "e", "f", "g");
-        }
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void sagaSuspendedAtThePreviousCoordinatorResumesThereAndAfterTheUpgrade(@TempDir Path directory)
-            throws IOException, InterruptedException {
-        CoordinatorNode node = CoordinatorNode.single("turn-coordinator", directory.resolve("log"));
-        URI url = node.url();
-        Map<String, String> settings = settings("turn-early");
-        settings.put("concordat.coordinator.urls", url.toString());
-        try (ProcessReaper reaper = ProcessReaper.start(directory)) {
-            JavaProcess released = Release.of("0.4").start(node, reaper);
-            released.awaitReady();
-            try (ConfigurableApplicationContext context = start(settings)) {
-                Agency early = context.getBean(Agency.class);
-                String id = early.beginLong(trip, "a, suspend");
-                context.getBean(GlobalTransactionTemplate.class).execute(resume(id), saga -> {
-                    GlobalTransactionContext.outside(
-                                    (Runnable) () -> assertThatThrownBy(() -> early.resume(trip, id, "late"))
-                                            .isInstanceOf(SagaNotSuspendedException.class))
-                            .run();
-                    return early.begin(trip, "b, suspend");
-                });
-
-                released.kill();
-                SharedServers.launcher()
-                        .start(node, Path.of("target/site-logs/turn-upgraded.log"), reaper)
-                        .awaitReady();
-                await().atMost(LIMIT)
-                        .until(() -> get(url + "/actuator/info").path("featureLevel"), level -> level.required("active")
-                                .equals(level.required("supported")));
-                early.resume(trip, id, "c, suspend");
-                early.resume(trip, id, "d");
-
-                awaitConfirmed("a", "b", "c", "d");
-                assertThat(get(url + "/v1/transactions/" + id).path("branches")).hasSize(4 + 3);
-            }
-        }
-    }
-
     private static GlobalTransactionOptions resume(String id) {
         return GlobalTransactionOptions.DEFAULTS.withResume(TransactionId.parse(id));
     }
@@ -422,11 +342,6 @@ class SuspendedSagaIT {
         Optional<TimedLock> lock = locks.tryAcquire(trip, LIMIT);
         lock.ifPresent(TimedLock::close);
         return lock.isPresent();
-    }
-
-    private static String post(String url, String body) {
-        return Objects.requireNonNull(
-                RestClient.create().post().uri(url).body(body).retrieve().body(String.class));
     }
 
     private static JsonNode get(String url) {

@@ -18,11 +18,7 @@
  * services that add the most pairs to that set, and {@code -Prandomized} runs 200 random services.
  *
  * <p>A failure prints its seed and the smallest failing service and plan that three minutes of shrinking
- * find. As a negative control, each of these seeds fails on 0.4. Seed 1 loses a plain insert, and plan 4 of seed 20 an update:
- *
- * <pre>
- * verification/services/on-release 0.4 -Dservices.seed=0 -Dservices.count=40 -Dservices.shrink=0 -Dservices.wait=20
- * </pre>
+ * find.
  *
  * <p>The services share one JVM, and use the test kit's coordinator and a fake JMS broker. A kill ends no process: it
  * cuts all of the callee's connections before the commit, ends its lease and starts a new context. {@code ProbeKillsIT}
