@@ -1,239 +1,155 @@
 package dev.concordat.participant;
 
-import dev.concordat.participant.internal.detection.ConstructorUse;
-import dev.concordat.participant.internal.detection.OptionCopies;
 import dev.concordat.participant.internal.transaction.context.ExceptionRules;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
- * options from {@link #DEFAULTS} or other options with the {@code with} methods. The deprecated constructors have no
- * parameter for some options, such as the idempotency key, and keep them only in a copy that gets the original's own
- * lists. The template therefore logs a warning for all options from a constructor, and rejects them in strict mode.
- *
- * @param name a label for logs and the scope of idempotency keys, or null
- * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
- * @param propagation how to treat an existing global transaction
- * @param rollbackFor exceptions that abort, in addition to {@link RuntimeException}, {@link Error}, those on which the
- *     application's {@code @Transactional} rolls back, and an {@code ExecutionException} whose cause aborts. In a saga
- *     and with {@code concordat.single-transaction}, all exceptions abort.
- * @param noRollbackFor exceptions that do not abort; the closest match wins
- * @param tolerateLostCalls whether to commit although a call got no usable response
- * @param prepare when participants prepare
- * @param locks the names of the locks to acquire before the work runs
- * @param lockWait the longest wait for them, or null for {@code concordat.locks.max-wait}
+ * options from {@link #DEFAULTS} or other options with the {@code with} methods. Immutable.
  */
-public record GlobalTransactionOptions(
-        @Nullable String name,
-        @Nullable Duration timeout,
-        Propagation propagation,
-        List<Class<? extends Throwable>> rollbackFor,
-        List<Class<? extends Throwable>> noRollbackFor,
-        boolean tolerateLostCalls,
-        Prepare prepare,
-        List<String> locks,
-        @Nullable Duration lockWait) {
+public final class GlobalTransactionOptions {
+
+    /** The default options. */
+    public static final GlobalTransactionOptions DEFAULTS = new GlobalTransactionOptions(new Values());
 
     private static final int MAX_KEY_LENGTH = 255;
 
-    // The short constructors pass these as the locks. They are compared by identity.
-    private static final List<String> LOCKS_OMITTED = new ArrayList<>();
-    private static final List<String> PREPARE_OMITTED = new ArrayList<>();
+    private final Values values;
 
-    /** The default options. */
-    public static final GlobalTransactionOptions DEFAULTS = new GlobalTransactionOptions(
-            null,
-            null,
-            Propagation.REQUIRED,
-            List.of(),
-            ExtraOptions.DEFAULTS.attachTo(List.of(), ConstructorUse.NONE),
-            false);
-
-    /**
-     * Creates options with {@link Prepare#DEFAULT}, unless they are a copy.
-     *
-     * @deprecated A copy can lose options. Use the {@code with} methods of {@link #DEFAULTS} or of the original.
-     */
-    @Deprecated
-    public GlobalTransactionOptions(
-            @Nullable String name,
-            @Nullable Duration timeout,
-            Propagation propagation,
-            List<Class<? extends Throwable>> rollbackFor,
-            List<Class<? extends Throwable>> noRollbackFor,
-            boolean tolerateLostCalls) {
-        this(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                Prepare.DEFAULT,
-                PREPARE_OMITTED,
-                null);
-    }
-
-    /**
-     * Creates options without locks, unless they are a copy.
-     *
-     * @deprecated A copy can lose options. Use the {@code with} methods of {@link #DEFAULTS} or of the original.
-     */
-    @Deprecated
-    public GlobalTransactionOptions(
-            @Nullable String name,
-            @Nullable Duration timeout,
-            Propagation propagation,
-            List<Class<? extends Throwable>> rollbackFor,
-            List<Class<? extends Throwable>> noRollbackFor,
-            boolean tolerateLostCalls,
-            Prepare prepare) {
-        this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, LOCKS_OMITTED, null);
-    }
-
-    /**
-     * Creates options without an idempotency key, saga, snapshot or {@code awaitCompletion}, unless they are a copy.
-     *
-     * @deprecated A copy can lose options. Use the {@code with} methods of {@link #DEFAULTS} or of the original.
-     */
-    @Deprecated
-    @SuppressWarnings("ReferenceEquality")
-    public GlobalTransactionOptions {
-        if (lockWait != null && lockWait.isNegative()) {
-            throw new IllegalArgumentException("the wait for locks must not be negative");
-        }
-        if (!(noRollbackFor instanceof ExtraOptions.Carrier)) {
-            boolean omitted = locks == LOCKS_OMITTED || locks == PREPARE_OMITTED;
-            OptionCopies.Result copy = OptionCopies.inspect(
-                    name, propagation, rollbackFor, noRollbackFor, omitted ? null : locks, locks != PREPARE_OMITTED);
-            GlobalTransactionOptions original = (GlobalTransactionOptions) copy.original();
-            ExtraOptions extra = original == null ? ExtraOptions.DEFAULTS : original.extra();
-            noRollbackFor = extra.attachTo(noRollbackFor, copy.use());
-            if (original != null && omitted) {
-                prepare = locks == PREPARE_OMITTED ? original.prepare : prepare;
-                locks = original.locks;
-                lockWait = original.lockWait;
-            }
-        }
-        name = OptionCopies.distinctName(name);
-        locks = List.copyOf(locks);
-        if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
-            throw new IllegalArgumentException("the timeout of a global transaction must be positive");
-        }
-        rollbackFor = List.copyOf(rollbackFor);
-        ((ExtraOptions.Carrier<?>) noRollbackFor).constructorUse.attachTo(this);
+    private GlobalTransactionOptions(Values values) {
+        this.values = values;
     }
 
     /** Returns the label for logs and the scope of idempotency keys, or null. */
-    @Override
     public @Nullable String name() {
-        return name == null || !hasLosableOptions() ? name : OptionCopies.expose(name, asOriginal());
+        return values.name;
     }
 
-    /** Returns the exceptions that do not abort. */
-    @Override
-    public List<Class<? extends Throwable>> noRollbackFor() {
-        return expose(noRollbackFor);
+    /** Returns the time allowed until the decision, or null for {@code concordat.timeout}. */
+    public @Nullable Duration timeout() {
+        return values.timeout;
+    }
+
+    /** Returns how to treat an existing global transaction. */
+    public Propagation propagation() {
+        return values.propagation;
     }
 
     /** Returns the exceptions that abort, in addition to the defaults of {@link GlobalTransactional#rollbackFor()}. */
-    @Override
     public List<Class<? extends Throwable>> rollbackFor() {
-        return expose(rollbackFor);
+        return values.rollbackFor;
+    }
+
+    /** Returns the exceptions that do not abort; the closest match wins. */
+    public List<Class<? extends Throwable>> noRollbackFor() {
+        return values.noRollbackFor;
+    }
+
+    /** Returns whether to commit although a call got no usable response. */
+    public boolean tolerateLostCalls() {
+        return values.tolerateLostCalls;
+    }
+
+    /** Returns when participants prepare. */
+    public Prepare prepare() {
+        return values.prepare;
     }
 
     /** Returns the names of the locks to acquire before the work runs. */
-    @Override
     public List<String> locks() {
-        return expose(locks);
+        return values.locks;
+    }
+
+    /** Returns the longest wait for the locks, or null for {@code concordat.locks.max-wait}. */
+    public @Nullable Duration lockWait() {
+        return values.lockWait;
     }
 
     /** Returns the longest wait until all databases show the commit, or null for {@code concordat.await-completion}. */
     public @Nullable Duration awaitCompletion() {
-        return extra().awaitCompletion();
+        return values.awaitCompletion;
     }
 
     /** Returns the participants to read from one consistent snapshot; empty for a transaction that may write. */
     public List<String> snapshot() {
-        return extra().snapshot();
+        return values.snapshot;
     }
 
     /** Returns the key of which at most one transaction commits, or null. */
     public @Nullable String idempotencyKey() {
-        return extra().idempotencyKey();
+        return values.idempotencyKey;
     }
 
     /** Returns the values that must be equal in all calls with the idempotency key. */
     public List<@Nullable Object> idempotencyArguments() {
-        return extra().idempotencyArguments();
+        return values.idempotencyArguments;
     }
 
     /** Returns whether the TCC branches are steps that an abort cancels last first. */
     public boolean saga() {
-        return extra().saga();
+        return values.saga;
     }
 
     /** Returns the suspended saga in which the work runs, or null. */
     public @Nullable TransactionId resume() {
-        return extra().resume();
+        return values.resume;
     }
 
-    /** Returns a copy with the given name. */
-    public GlobalTransactionOptions withName(String newName) {
-        return new GlobalTransactionOptions(
-                newName, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
+    /** Returns a copy with the given name, or without one. */
+    public GlobalTransactionOptions withName(@Nullable String newName) {
+        return with(copy -> copy.name = newName);
     }
 
-    /** Returns a copy with the given timeout. */
-    public GlobalTransactionOptions withTimeout(Duration newTimeout) {
-        return new GlobalTransactionOptions(
-                name, newTimeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
+    /** Returns a copy with the given timeout; null selects {@code concordat.timeout}. */
+    public GlobalTransactionOptions withTimeout(@Nullable Duration newTimeout) {
+        if (newTimeout != null && (newTimeout.isNegative() || newTimeout.isZero())) {
+            throw new IllegalArgumentException("the timeout of a global transaction must be positive");
+        }
+        return with(copy -> copy.timeout = newTimeout);
     }
 
     /** Returns a copy with the given propagation mode. */
     public GlobalTransactionOptions withPropagation(Propagation newPropagation) {
-        return new GlobalTransactionOptions(
-                name, timeout, newPropagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
+        return with(copy -> copy.propagation = newPropagation);
     }
 
     /** Returns a copy with the given exceptions that abort, and that do not. */
     public GlobalTransactionOptions withRollbackRules(
             List<Class<? extends Throwable>> newRollbackFor, List<Class<? extends Throwable>> newNoRollbackFor) {
-        List<Class<? extends Throwable>> carrier = extra().attachTo(newNoRollbackFor, constructorUse());
-        return new GlobalTransactionOptions(
-                name, timeout, propagation, newRollbackFor, carrier, tolerateLostCalls, prepare, locks, lockWait);
+        return with(copy -> {
+            copy.rollbackFor = List.copyOf(newRollbackFor);
+            copy.noRollbackFor = List.copyOf(newNoRollbackFor);
+        });
     }
 
     /** Returns a copy that commits, or does not, although a call got no usable response. */
     public GlobalTransactionOptions withTolerateLostCalls(boolean tolerate) {
-        return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, noRollbackFor, tolerate, prepare, locks, lockWait);
+        return with(copy -> copy.tolerateLostCalls = tolerate);
     }
 
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
-        List<Class<? extends Throwable>> carrier =
-                extra().attachTo(noRollbackFor, constructorUse().without(ConstructorUse.PREPARE));
-        return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, carrier, tolerateLostCalls, newPrepare, locks, lockWait);
+        return with(copy -> copy.prepare = newPrepare);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
     public GlobalTransactionOptions withLocks(String... names) {
-        return with(extra(), List.of(names), ConstructorUse.LOCKS);
+        return with(copy -> copy.locks = List.of(names));
     }
 
-    /** Returns a copy with the given longest wait for its locks. */
-    public GlobalTransactionOptions withLockWait(Duration newLockWait) {
-        return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, newLockWait);
+    /** Returns a copy with the given longest wait for its locks; null selects {@code concordat.locks.max-wait}. */
+    public GlobalTransactionOptions withLockWait(@Nullable Duration newLockWait) {
+        if (newLockWait != null && newLockWait.isNegative()) {
+            throw new IllegalArgumentException("the wait for locks must not be negative");
+        }
+        return with(copy -> copy.lockWait = newLockWait);
     }
 
     /** Returns a copy with the given longest wait for all databases to show the commit; zero returns at the decision. */
@@ -242,8 +158,7 @@ public record GlobalTransactionOptions(
             throw new IllegalArgumentException(
                     "awaitCompletion must not be negative; use 0s to return at the decision");
         }
-        return with(new ExtraOptions(
-                newAwaitCompletion, snapshot(), idempotencyKey(), idempotencyArguments(), saga(), resume()));
+        return with(copy -> copy.awaitCompletion = newAwaitCompletion);
     }
 
     /** Returns a copy that reads the databases of these participants from one consistent snapshot. */
@@ -251,8 +166,7 @@ public record GlobalTransactionOptions(
         if (participants.length == 0) {
             throw new IllegalArgumentException("a snapshot needs the name of at least one participant");
         }
-        return with(new ExtraOptions(
-                awaitCompletion(), List.of(participants), idempotencyKey(), idempotencyArguments(), saga(), resume()));
+        return with(copy -> copy.snapshot = List.of(participants));
     }
 
     /**
@@ -267,65 +181,31 @@ public record GlobalTransactionOptions(
 
     /** Like {@link #withIdempotencyKey(String)}, and rejects a repeated call whose {@code arguments} differ. */
     public GlobalTransactionOptions withIdempotencyKey(String key, @Nullable Object... arguments) {
-        return with(new ExtraOptions(
-                awaitCompletion(), snapshot(), requireValidKey(key), Arrays.asList(arguments), saga(), resume()));
+        return with(copy -> {
+            copy.idempotencyKey = requireValidKey(key);
+            copy.idempotencyArguments =
+                    Collections.<@Nullable Object>unmodifiableList(Arrays.<@Nullable Object>asList(arguments.clone()));
+        });
     }
 
     /** Returns a copy that begins a {@linkplain GlobalTransactional#saga() saga}. */
     public GlobalTransactionOptions withSaga() {
-        return asSaga(resume());
+        return with(copy -> copy.saga = true);
     }
 
     /** Returns a copy that {@linkplain GlobalTransactional#resume() resumes} the suspended saga with this id. */
     public GlobalTransactionOptions withResume(TransactionId id) {
-        return asSaga(Objects.requireNonNull(id, "the id of the saga to resume is null"));
+        Objects.requireNonNull(id, "the id of the saga to resume is null");
+        return with(copy -> {
+            copy.saga = true;
+            copy.resume = id;
+        });
     }
 
-    private GlobalTransactionOptions asSaga(@Nullable TransactionId id) {
-        return with(
-                new ExtraOptions(awaitCompletion(), snapshot(), idempotencyKey(), idempotencyArguments(), true, id));
-    }
-
-    private GlobalTransactionOptions with(ExtraOptions extra) {
-        return with(extra, locks, extra.names());
-    }
-
-    private GlobalTransactionOptions with(ExtraOptions extra, List<String> newLocks, List<String> setAgain) {
-        List<Class<? extends Throwable>> carrier =
-                extra.attachTo(noRollbackFor, constructorUse().without(setAgain));
-        return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, carrier, tolerateLostCalls, prepare, newLocks, lockWait);
-    }
-
-    private ExtraOptions extra() {
-        return ExtraOptions.of(noRollbackFor);
-    }
-
-    private ConstructorUse constructorUse() {
-        return ((ExtraOptions.Carrier<?>) noRollbackFor).constructorUse;
-    }
-
-    private OptionCopies.Original asOriginal() {
-        List<String> losable = Stream.of(
-                        extra().names(),
-                        constructorUse().dropped(),
-                        locks.isEmpty() ? locks : ConstructorUse.LOCKS,
-                        prepare == Prepare.DEFAULT ? List.<String>of() : ConstructorUse.PREPARE)
-                .flatMap(List::stream)
-                .toList();
-        return new OptionCopies.Original(this, name, propagation, losable, constructorUse());
-    }
-
-    /** Whether a copy through a constructor could lose an option. */
-    private boolean hasLosableOptions() {
-        return !extra().equals(ExtraOptions.DEFAULTS)
-                || !constructorUse().dropped().isEmpty()
-                || !locks.isEmpty()
-                || prepare != Prepare.DEFAULT;
-    }
-
-    private <E> List<E> expose(List<E> list) {
-        return hasLosableOptions() || lockWait != null ? OptionCopies.expose(list, asOriginal()) : List.copyOf(list);
+    private GlobalTransactionOptions with(Consumer<Values> change) {
+        Values copy = values.copy();
+        change.accept(copy);
+        return new GlobalTransactionOptions(copy);
     }
 
     private static String requireValidKey(@Nullable String key) {
@@ -346,8 +226,88 @@ public record GlobalTransactionOptions(
      * configuration and {@code concordat.single-transaction} can make further checked exceptions abort.
      */
     public boolean abortsOn(Throwable thrown) {
-        ExceptionRules rules = new ExceptionRules(rollbackFor, noRollbackFor);
+        ExceptionRules rules = new ExceptionRules(values.rollbackFor, values.noRollbackFor);
         return rules.withTaskFailures(thrown, wrapper -> false).stream()
                 .anyMatch(failure -> rules.abortsOn(failure, checked -> saga()));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GlobalTransactionOptions options
+                && values.asList().equals(options.values.asList());
+    }
+
+    @Override
+    public int hashCode() {
+        return values.asList().hashCode();
+    }
+
+    /** Omits the idempotency key and its arguments, which may be confidential. */
+    @Override
+    public String toString() {
+        return "GlobalTransactionOptions[name=" + name() + ", timeout=" + timeout() + ", propagation=" + propagation()
+                + ", rollbackFor=" + rollbackFor() + ", noRollbackFor=" + noRollbackFor() + ", tolerateLostCalls="
+                + tolerateLostCalls() + ", prepare=" + prepare() + ", locks=" + locks() + ", lockWait=" + lockWait()
+                + ", awaitCompletion=" + awaitCompletion() + ", snapshot=" + snapshot() + ", idempotencyKey="
+                + (idempotencyKey() == null ? null : "(set)") + ", saga=" + saga() + ", resume=" + resume() + "]";
+    }
+
+    /** The options' state. It changes only before the constructor gets it, whose final field publishes it safely. */
+    private static final class Values {
+
+        private @Nullable String name;
+        private @Nullable Duration timeout;
+        private Propagation propagation = Propagation.REQUIRED;
+        private List<Class<? extends Throwable>> rollbackFor = List.of();
+        private List<Class<? extends Throwable>> noRollbackFor = List.of();
+        private boolean tolerateLostCalls;
+        private Prepare prepare = Prepare.DEFAULT;
+        private List<String> locks = List.of();
+        private @Nullable Duration lockWait;
+        private @Nullable Duration awaitCompletion;
+        private List<String> snapshot = List.of();
+        private @Nullable String idempotencyKey;
+        private List<@Nullable Object> idempotencyArguments = List.of();
+        private boolean saga;
+        private @Nullable TransactionId resume;
+
+        Values copy() {
+            Values copy = new Values();
+            copy.name = name;
+            copy.timeout = timeout;
+            copy.propagation = propagation;
+            copy.rollbackFor = rollbackFor;
+            copy.noRollbackFor = noRollbackFor;
+            copy.tolerateLostCalls = tolerateLostCalls;
+            copy.prepare = prepare;
+            copy.locks = locks;
+            copy.lockWait = lockWait;
+            copy.awaitCompletion = awaitCompletion;
+            copy.snapshot = snapshot;
+            copy.idempotencyKey = idempotencyKey;
+            copy.idempotencyArguments = idempotencyArguments;
+            copy.saga = saga;
+            copy.resume = resume;
+            return copy;
+        }
+
+        List<@Nullable Object> asList() {
+            return Arrays.<@Nullable Object>asList(
+                    name,
+                    timeout,
+                    propagation,
+                    rollbackFor,
+                    noRollbackFor,
+                    tolerateLostCalls,
+                    prepare,
+                    locks,
+                    lockWait,
+                    awaitCompletion,
+                    snapshot,
+                    idempotencyKey,
+                    idempotencyArguments,
+                    saga,
+                    resume);
+        }
     }
 }

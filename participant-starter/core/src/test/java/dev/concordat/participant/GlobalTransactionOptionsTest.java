@@ -2,20 +2,20 @@ package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // Released programs use the constructors.
 class GlobalTransactionOptionsTest {
+
+    private static final TransactionId SAGA = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
 
     private static GlobalTransactionOptions rules(
             List<Class<? extends Throwable>> abort, List<Class<? extends Throwable>> keep) {
-        return new GlobalTransactionOptions(null, null, Propagation.REQUIRED, abort, keep, false);
+        return GlobalTransactionOptions.DEFAULTS.withRollbackRules(abort, keep);
     }
 
     @Test
@@ -38,36 +38,32 @@ class GlobalTransactionOptionsTest {
         assertThat(options.abortsOn(new AssertionError())).isTrue();
     }
 
-    /** A record pattern compiles only if it lists every component. */
     @Test
-    void hasTheReleasedRecordComponents() {
-        assertThat(GlobalTransactionOptions.class.getRecordComponents())
-                .extracting(RecordComponent::getName)
-                .containsExactly(
-                        "name",
-                        "timeout",
-                        "propagation",
-                        "rollbackFor",
-                        "noRollbackFor",
-                        "tolerateLostCalls",
-                        "prepare",
-                        "locks",
-                        "lockWait");
-    }
-
-    @Test
-    void copiesKeepTheOptionsThatAreNotComponents() {
-        GlobalTransactionOptions options = rules(List.of(), List.of(Error.class))
+    void eachCopyKeepsTheOtherOptions() {
+        GlobalTransactionOptions options = rules(List.of(IOException.class), List.of(Error.class))
                 .withIdempotencyKey("key", 1, null)
                 .withAwaitCompletion(Duration.ZERO)
                 .withSnapshot("a")
+                .withResume(SAGA)
+                .withTolerateLostCalls(true)
                 .withName("n")
                 .withTimeout(Duration.ofSeconds(1))
                 .withPropagation(Propagation.REQUIRES_NEW)
                 .withPrepare(Prepare.ON_REQUEST)
                 .withLocks("l")
-                .withLockWait(Duration.ZERO);
+                .withLockWait(Duration.ZERO)
+                .withSaga();
 
+        assertThat(options.name()).isEqualTo("n");
+        assertThat(options.timeout()).hasSeconds(1);
+        assertThat(options.propagation()).isEqualTo(Propagation.REQUIRES_NEW);
+        assertThat(options.prepare()).isEqualTo(Prepare.ON_REQUEST);
+        assertThat(options.locks()).containsExactly("l");
+        assertThat(options.lockWait()).isZero();
+        assertThat(options.tolerateLostCalls()).isTrue();
+        assertThat(options.resume()).isEqualTo(SAGA);
+        assertThat(options.withName("other").saga()).isTrue();
+        assertThat(options.rollbackFor()).containsExactly(IOException.class);
         assertThat(options.idempotencyKey()).isEqualTo("key");
         assertThat(options.idempotencyArguments()).containsExactly(1, null);
         assertThat(options.awaitCompletion()).isZero();
@@ -75,71 +71,27 @@ class GlobalTransactionOptionsTest {
         assertThat(options.noRollbackFor()).containsExactly(Error.class);
         assertThat(options)
                 .isEqualTo(options.withIdempotencyKey("key", 1, null))
+                .hasSameHashCodeAs(options.withIdempotencyKey("key", 1, null))
                 .isNotEqualTo(options.withSnapshot("b"));
     }
 
     @Test
-    void anotherOperationThatReusesRulesGetsNoIdempotencyKey() {
-        GlobalTransactionOptions keyed =
-                GlobalTransactionOptions.DEFAULTS.withName("pay").withIdempotencyKey("key");
+    void optionsDoNotChangeWithTheirCopiesOrArguments() {
+        Object[] arguments = {1};
+        GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey("key", arguments);
+        arguments[0] = 2;
 
-        assertThat(rules(keyed.rollbackFor(), keyed.noRollbackFor())).isEqualTo(GlobalTransactionOptions.DEFAULTS);
+        assertThat(options.idempotencyArguments()).containsExactly(1);
+        assertThat(GlobalTransactionOptions.DEFAULTS.idempotencyKey()).isNull();
     }
 
     @Test
-    void canonicalConstructorCopiesEveryOption() {
-        GlobalTransactionOptions original = GlobalTransactionOptions.DEFAULTS
-                .withIdempotencyKey("secret", 1)
-                .withSaga()
-                .withAwaitCompletion(Duration.ZERO);
-
-        assertThat(copy(original, null, original.rollbackFor())).isEqualTo(original);
-        assertThat(copy(original, null, List.of())).isEqualTo(original);
-        assertThat(copy(original, "renamed", original.rollbackFor())).isEqualTo(original.withName("renamed"));
-        assertThat(original.locks()).isEqualTo(List.of());
-        assertThat(original.toString()).contains("saga=true").doesNotContain("secret");
-    }
-
-    @Test
-    void shortConstructorCopiesEveryOption() {
-        GlobalTransactionOptions original = GlobalTransactionOptions.DEFAULTS
-                .withIdempotencyKey("key", 1)
-                .withLocks("account")
-                .withLockWait(Duration.ZERO)
-                .withPrepare(Prepare.ON_REQUEST);
-
-        assertThat(rules(original.rollbackFor(), original.noRollbackFor())).isEqualTo(original);
-    }
-
-    @Test
-    void rulesAndLostCallsChangeWithoutAConstructor() {
-        GlobalTransactionOptions changed = GlobalTransactionOptions.DEFAULTS
-                .withIdempotencyKey("key")
-                .withRollbackRules(List.of(IOException.class), List.of(Error.class))
-                .withTolerateLostCalls(true);
-
-        assertThat(changed)
-                .isEqualTo(new GlobalTransactionOptions(
-                                null,
-                                null,
-                                Propagation.REQUIRED,
-                                List.of(IOException.class),
-                                List.of(Error.class),
-                                true)
-                        .withIdempotencyKey("key"));
-    }
-
-    private static GlobalTransactionOptions copy(
-            GlobalTransactionOptions from, @Nullable String name, List<Class<? extends Throwable>> rollbackFor) {
-        return new GlobalTransactionOptions(
-                name,
-                from.timeout(),
-                from.propagation(),
-                rollbackFor,
-                from.noRollbackFor(),
-                from.tolerateLostCalls(),
-                from.prepare(),
-                from.locks(),
-                from.lockWait());
+    void textOmitsTheIdempotencyKeyAndItsArguments() {
+        assertThat(GlobalTransactionOptions.DEFAULTS
+                        .withSaga()
+                        .withIdempotencyKey("secret", "private")
+                        .toString())
+                .contains("saga=true")
+                .doesNotContain("secret", "private");
     }
 }

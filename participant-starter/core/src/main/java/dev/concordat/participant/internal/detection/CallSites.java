@@ -78,22 +78,6 @@ public final class CallSites {
         return name == null ? find() : stack.walk(frames -> firstOr(frames, name));
     }
 
-    /** Returns the starter's direct caller, whatever it is, and then all its callers outside the known frameworks. */
-    public String path() {
-        List<StackFrame> callers =
-                stack.walk(frames -> frames.dropWhile(frame -> isStarterClass(frame.getDeclaringClass()))
-                        .limit(MAX_FRAMES)
-                        .toList());
-        Stream<StackFrame> outer =
-                callers.stream().skip(1).filter(frame -> kinds.get(frame.getDeclaringClass()) != Kind.FRAMEWORK);
-        return String.join(
-                " < ",
-                Stream.concat(callers.stream().limit(1), outer)
-                        .map(CallSites::format)
-                        .distinct()
-                        .toList());
-    }
-
     /** Returns the call site among frames that are ordered innermost first. */
     String first(Stream<StackFrame> frames) {
         return firstOr(frames, THREAD + Thread.currentThread().getName());

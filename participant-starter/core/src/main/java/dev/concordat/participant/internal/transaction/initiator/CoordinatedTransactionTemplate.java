@@ -25,7 +25,6 @@ import dev.concordat.participant.internal.transaction.demarcation.RollbackRules;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,6 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final LocalTransactionSuspender suspender;
     private final ScopePolicy policy;
     private final ContextlessWork contextless;
-    private final ConstructedOptionsGuard constructedOptions;
     private final ApplicationRules application;
     private final WarnOnce warnedOfCommit = new WarnOnce();
 
@@ -64,8 +62,6 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.suspender = new LocalTransactionSuspender(managers);
         this.policy = policy;
         this.contextless = contextless;
-        this.constructedOptions =
-                new ConstructedOptionsGuard(new StrictMode(policy.strict()), contextless.callSites(), System::nanoTime);
     }
 
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */
@@ -104,7 +100,6 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     private CallPlan plan(GlobalTransactionOptions options) {
         try {
-            constructedOptions.check(options);
             return OptionRules.plan(options, CallerState.current());
         } catch (IllegalTransactionStateException refused) {
             throw MissedWork.refusal(refused);
