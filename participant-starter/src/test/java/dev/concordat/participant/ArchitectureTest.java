@@ -39,9 +39,7 @@ class ArchitectureTest {
 
     /** The types that applications may use, relative to the base package. All others are internal or not public. */
     static final Set<String> API = Set.of(
-            "BranchAnswer",
             "BranchRefusedException",
-            "BranchResource",
             "GlobalDeadlockException",
             "GlobalTransaction",
             "GlobalTransactionAbortedException",
@@ -53,7 +51,6 @@ class ArchitectureTest {
             "GlobalTransactional",
             "IdempotencyKeyInUseException",
             "IdempotencyKeyReusedException",
-            "InDoubtBranch",
             "InvalidIdempotencyKeyException",
             "ResultUnavailableException",
             "UnstorableResultException",
@@ -67,7 +64,6 @@ class ArchitectureTest {
             "autoconfigure.ConcordatConnectionDetails",
             "autoconfigure.ConcordatProperties",
             "branch.BranchKey",
-            "branch.Order",
             "hibernate.CacheIntegrator",
             "lock.DistributedLocks",
             "lock.FencingTokens",

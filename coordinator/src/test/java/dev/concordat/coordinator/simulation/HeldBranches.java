@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.simulation;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Conversation;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionId;

@@ -10,11 +10,6 @@ public class StrayThreadException extends BranchRefusedException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception that names the thread. */
-    public StrayThreadException(TransactionId transaction, String thread) {
-        this(transaction, thread, "an unknown call site");
-    }
-
     /** Creates an exception that names the thread and the application's code that it was running. */
     public StrayThreadException(TransactionId transaction, String thread, String callSite) {
         super(

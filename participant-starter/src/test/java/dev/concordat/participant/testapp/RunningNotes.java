@@ -1,6 +1,6 @@
 package dev.concordat.participant.testapp;
 
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;

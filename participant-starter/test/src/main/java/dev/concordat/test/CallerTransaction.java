@@ -18,17 +18,13 @@ public interface CallerTransaction {
     CallerTransaction asConversation();
 
     /** Makes the transaction a saga, whose steps are cancelled last first. It must precede the first call. */
-    default CallerTransaction asSaga() {
-        throw new UnsupportedOperationException("Use a transaction from ConcordatTester.begin()");
-    }
+    CallerTransaction asSaga();
 
     /** Returns an adapter that performs {@code MockMvc} requests as branches. */
     MockMvcCalls mvc();
 
     /** Returns an adapter that performs gRPC calls as branches. */
-    default GrpcCalls grpc() {
-        throw new UnsupportedOperationException("Use a transaction from ConcordatTester.begin()");
-    }
+    GrpcCalls grpc();
 
     /** Returns an interceptor that makes the calls of a {@code RestClient} or {@code RestTemplate} branches. */
     ClientHttpRequestInterceptor interceptor();

@@ -30,24 +30,16 @@ public interface ConcordatTester {
     void duplicatePhaseTwo();
 
     /** Makes the next consistent read fail with a {@code SnapshotUnavailableException} before its method runs. */
-    default void failNextSnapshot() {
-        throw new UnsupportedOperationException("This tester does not support consistent reads");
-    }
+    void failNextSnapshot();
 
     /** Deletes the application's idempotency keys, as if their retention had passed. Like other rows, they outlive a test. */
-    default void forgetIdempotencyKeys() {
-        throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
-    }
+    void forgetIdempotencyKeys();
 
     /** Aborts an open saga as if its deadline had passed, and waits until its cancels have run or stopped at a hazard. */
-    default void expireSaga(TransactionId saga) {
-        throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
-    }
+    void expireSaga(TransactionId saga);
 
     /** Continues a saga that a {@code CannotCancelException} has stopped, as an operator's {@code retry} does, and waits likewise. */
-    default void retrySaga(TransactionId saga) {
-        throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
-    }
+    void retrySaga(TransactionId saga);
 
     /** Begins a transaction in which the test is the initiator and calls the application's endpoints. */
     CallerTransaction begin();

@@ -29,12 +29,10 @@ import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
-import dev.concordat.participant.internal.transaction.resource.BranchResourceView;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -114,7 +112,6 @@ class ParticipantAutoConfiguration {
      * may be absent.
      */
     @Bean
-    @ConditionalOnBean(BranchResourceView.class)
     Databases concordatDatabases() {
         return new Databases();
     }
@@ -132,7 +129,7 @@ class ParticipantAutoConfiguration {
 
     @Bean
     DataSourceRegistry concordatDataSourceArrivals(
-            ObjectProvider<Databases> databases,
+            Databases databases,
             DatabaseInitializer start,
             Identity identity,
             DeferredCallbacks callbacks,
@@ -142,7 +139,7 @@ class ParticipantAutoConfiguration {
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         boolean detectsDeadlocks = DeadlockProperties.isSet(environment);
         DataSourceRegistry dataSources = new DataSourceRegistry(
-                databases.getIfAvailable(Databases::new),
+                databases,
                 (phaseTwo, connections) -> new JdbcResource(
                         phaseTwo,
                         identity.owner(),

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.feature.saga.HolderLinks;
@@ -12,8 +11,6 @@ import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.resource.BranchResourceAdapter;
-import dev.concordat.participant.internal.transaction.resource.BranchResourceView;
 import dev.concordat.participant.internal.transaction.resource.DefaultResource;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceProperties;
@@ -41,21 +38,14 @@ import org.springframework.util.function.SingletonSupplier;
 @EnableConfigurationProperties(ResourceProperties.class)
 class ResourceConfiguration {
 
-    /** An application's own {@code BranchResource} bean takes the place of the databases. */
     @Bean
-    @SuppressWarnings("deprecation")
     ResourceRegistry concordatResourceRegistry(
             ListableBeanFactory beans,
             ObjectProvider<Databases> jdbc,
-            ObjectProvider<BranchResource> customResources,
             ObjectProvider<Clusters> clusters,
             ResourceProperties properties) {
         DefaultResource databases = Optional.ofNullable(jdbc.getIfAvailable())
                 .map(Databases::resource)
-                .or(() -> customResources.stream()
-                        .filter(bean -> !(bean instanceof BranchResourceView))
-                        .findFirst()
-                        .map(BranchResourceAdapter::new))
                 .orElse(null);
         return new ResourceRegistry(
                 databases,
@@ -82,14 +72,6 @@ class ResourceConfiguration {
         resources.addStateless(new PlaceholderBranches(clusters, router, identity.participant()));
         resources.addStateless(new HolderLinks(clusters));
         return router;
-    }
-
-    /** Its absence shows that the application has a bean of the deprecated interface. */
-    @Bean
-    @ConditionalOnMissingBean(BranchResource.class)
-    @SuppressWarnings("deprecation")
-    BranchResourceView concordatBranchResource(ObjectProvider<ResourceRouter> router) {
-        return new BranchResourceView(router::getObject);
     }
 
     @Bean

@@ -1,4 +1,4 @@
-/** Public types that identify a branch and the orders that it receives. */
+/** The key that identifies a branch. */
 @NullMarked
 package dev.concordat.participant.branch;
 

@@ -25,11 +25,6 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
         this.adapter = new SpringWebAdapter(opener, this, calls::hasEarlyDefaults);
     }
 
-    /** Creates an interceptor that propagates to these hosts. */
-    public BranchPropagationInterceptor(PropagationHosts hosts) {
-        this(new OutgoingCalls(hosts));
-    }
-
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {

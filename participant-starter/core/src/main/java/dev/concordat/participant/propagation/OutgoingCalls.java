@@ -6,9 +6,6 @@ import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
-import java.net.URI;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
@@ -49,20 +46,6 @@ public final class OutgoingCalls implements EnvironmentAware {
     /** Whether the application selects no defaults, or those before 2027-2. */
     boolean hasEarlyDefaults() {
         return earlyDefaults;
-    }
-
-    /**
-     * Opens a call of this thread's global transaction.
-     *
-     * @param existingHeader the request's existing transaction header, if any
-     * @return empty if the request gets no header here: there is no transaction, the host is excluded, or an outer
-     *     adapter has already opened the call
-     * @throws dev.concordat.participant.BranchRefusedException if the transaction has ended or timed out
-     * @deprecated An application can neither send nor complete the call. Use one of this package's adapters.
-     */
-    @Deprecated(since = "0.6")
-    public Optional<?> open(URI address, @Nullable String existingHeader) {
-        return opener.open(address, existingHeader);
     }
 
     /** For the starter's own adapters. Its type is internal, and may change in any release. */

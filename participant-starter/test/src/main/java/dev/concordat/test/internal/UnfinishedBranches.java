@@ -1,8 +1,8 @@
 package dev.concordat.test.internal;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.spi.PreparedBranch;

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -59,8 +60,8 @@ class ConnectionLimitsTest {
         RestClient client = RestClient.builder()
                 .baseUrl("http://127.0.0.1:" + server.getAddress().getPort())
                 .requestFactory(factory)
-                .requestInterceptor(
-                        new BranchPropagationInterceptor(new PropagationHosts(List.of("127.0.0.1"), List.of())))
+                .requestInterceptor(new BranchPropagationInterceptor(
+                        new OutgoingCalls(new PropagationHosts(List.of("127.0.0.1"), List.of()))))
                 .build();
         try {
             client.post().uri("/login").retrieve().toBodilessEntity();

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
@@ -49,7 +50,7 @@ class InterceptorChainTest {
                     OwningCluster.STANDARD)
             .bind();
     private final BranchPropagationInterceptor propagation =
-            new BranchPropagationInterceptor(new PropagationHosts(List.of("hotel"), List.of()));
+            new BranchPropagationInterceptor(new OutgoingCalls(new PropagationHosts(List.of("hotel"), List.of())));
 
     @AfterEach
     void unbind() {
@@ -72,8 +73,8 @@ class InterceptorChainTest {
 
     @Test
     void aRequestAfterOneToAnExcludedHostParticipates() {
-        BranchPropagationInterceptor excluding =
-                new BranchPropagationInterceptor(new PropagationHosts(List.of("hotel"), List.of("tokens")));
+        BranchPropagationInterceptor excluding = new BranchPropagationInterceptor(
+                new OutgoingCalls(new PropagationHosts(List.of("hotel"), List.of("tokens"))));
         ClientHttpRequestInterceptor tokenFirst = (request, body, execution) -> {
             execution
                     .execute(new MockClientHttpRequest(HttpMethod.POST, URI.create("http://tokens/new")), body)

@@ -1,7 +1,7 @@
 package dev.concordat.verification.probe;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;

@@ -9,7 +9,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.OutcomeListener;

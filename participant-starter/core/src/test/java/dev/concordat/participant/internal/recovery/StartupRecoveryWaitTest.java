@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;

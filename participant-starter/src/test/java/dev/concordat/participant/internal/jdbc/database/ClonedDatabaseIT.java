@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.protocol.AbortResult;

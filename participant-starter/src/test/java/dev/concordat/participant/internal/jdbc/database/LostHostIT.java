@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.LostHost;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;

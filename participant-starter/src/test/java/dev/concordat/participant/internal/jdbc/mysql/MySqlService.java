@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.adapter.flyway.FlywayLocationPostProcessor;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.Letter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.PrepareMode;

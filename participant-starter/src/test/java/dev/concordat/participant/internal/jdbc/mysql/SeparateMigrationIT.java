@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.spring.health.ParticipantHealth;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.mysql.XaTemporaryTablesIT.Truck;
 import dev.concordat.participant.internal.jdbc.mysql.XaTemporaryTablesIT.Vehicle;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.MySqlServer;
 import jakarta.persistence.EntityManagerFactory;

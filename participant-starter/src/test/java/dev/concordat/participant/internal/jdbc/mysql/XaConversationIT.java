@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.LostHost;
 import dev.concordat.participant.internal.jdbc.MovingHost;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;

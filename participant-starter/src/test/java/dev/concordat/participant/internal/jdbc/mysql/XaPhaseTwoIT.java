@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;

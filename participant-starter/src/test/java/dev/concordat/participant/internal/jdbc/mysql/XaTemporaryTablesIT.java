@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;

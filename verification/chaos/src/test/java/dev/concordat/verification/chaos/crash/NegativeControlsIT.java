@@ -64,7 +64,7 @@ class NegativeControlsIT {
                         CLASS dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan
                         METHOD onFenceLookup
                         AT ENTRY
-                        IF $1 == null AND $0.type().order() == dev.concordat.participant.branch.Order.ABORT
+                        IF $1 == null AND $0.type().order() == dev.concordat.participant.internal.transaction.branch.Order.ABORT
                         DO $1 = dev.concordat.participant.internal.transaction.branch.FenceKind.TOMBSTONE
                         ENDRULE
                         """),
@@ -108,7 +108,7 @@ class NegativeControlsIT {
                         CLASS dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan
                         METHOD onFenceLookup
                         AT ENTRY
-                        IF $1 == null AND $0.type().order() == dev.concordat.participant.branch.Order.COMMIT
+                        IF $1 == null AND $0.type().order() == dev.concordat.participant.internal.transaction.branch.Order.COMMIT
                         DO $1 = dev.concordat.participant.internal.transaction.branch.FenceKind.WORK
                         ENDRULE
                         """),

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.BranchEvidence;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OrderRouting;
 import dev.concordat.participant.internal.transaction.branch.OrderRouting.Route;
 import dev.concordat.participant.spi.CommitOutcome;

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
 import dev.concordat.participant.internal.jdbc.branch.PrimaryTracker;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
@@ -12,6 +11,7 @@ import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.transaction.branch.BranchAction;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OrderType;
 import dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;

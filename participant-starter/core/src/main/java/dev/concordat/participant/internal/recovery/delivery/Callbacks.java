@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.recovery.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.ClusterLookup;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.recovery.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorObservation;
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.transaction.branch;
 
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.transaction.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.transaction.branch.BranchEvidence.Foreign;

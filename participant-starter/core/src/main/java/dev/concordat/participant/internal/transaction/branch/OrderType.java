@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.transaction.branch;
 
-import dev.concordat.participant.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.transaction.branch;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;

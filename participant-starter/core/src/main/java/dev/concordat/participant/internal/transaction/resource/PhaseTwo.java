@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.transaction.resource;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.support.DaemonThreads;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OrderType;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.WireName;

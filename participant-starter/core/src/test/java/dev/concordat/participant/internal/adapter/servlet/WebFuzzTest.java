@@ -3,9 +3,9 @@ package dev.concordat.participant.internal.adapter.servlet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.recovery.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.StubResource;

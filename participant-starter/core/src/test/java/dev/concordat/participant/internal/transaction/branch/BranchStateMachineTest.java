@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.transaction.branch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;

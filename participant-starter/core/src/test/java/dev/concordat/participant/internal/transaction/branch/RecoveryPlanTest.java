@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.Limits;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.Step;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.WaitingBranch;

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.transaction.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.transaction.resource;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;

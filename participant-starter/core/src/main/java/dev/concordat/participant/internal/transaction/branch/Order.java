@@ -1,4 +1,4 @@
-package dev.concordat.participant.branch;
+package dev.concordat.participant.internal.transaction.branch;
 
 /** A command that a coordinator sends for one branch. */
 public enum Order {
