@@ -151,7 +151,7 @@ class WrappersTest {
                 failing(ClientHttpConnector.class), () -> failing(ClientHttpConnector.class), true);
         ExecutorService executor = GlobalTransactionContext.wrap(failing(ExecutorService.class));
         Scheduler scheduler = (Scheduler)
-                new ExecutorPostProcessor(Set::of, false).postProcessAfterInitialization(new Scheduler(), "scheduler");
+                new ExecutorPostProcessor(Set::of).postProcessAfterInitialization(new Scheduler(), "scheduler");
         Breakers breakers =
                 (Breakers) new CircuitBreakerPostProcessor().postProcessAfterInitialization(new Breakers(), "breakers");
         Stream<Named<ThrowingCallable>> dataSources = Stream.of(

@@ -3,7 +3,6 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
@@ -76,13 +75,13 @@ class WritesOutsideIT {
     }
 
     @Test
-    void warningSaysThatStrictModeRejectsTheWriteOfAPoolTask(CapturedOutput output) throws Exception {
+    void warningSaysThatOnlyWarnModeAllowsTheWriteOfAPoolTask(CapturedOutput output) throws Exception {
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try (RunningNotes app = RunningNotes.start("app", coordinator, RunningNotes.EARLY_PREPARE)) {
             Notes notes = app.bean(Notes.class);
             Runnable marked = () -> notes.write("marked");
             pool.submit(GlobalTransactionContext.outside(marked)).get();
-            assertThat(warnings(output)).singleElement().asString().doesNotContain("strict");
+            assertThat(warnings(output)).singleElement().asString().doesNotContain("contextless-work");
 
             pool.submit(() -> notes.write("a")).get();
             pool.submit(() -> notes.write("b")).get();
@@ -91,7 +90,7 @@ class WritesOutsideIT {
                     .hasSize(2)
                     .last()
                     .asString()
-                    .contains(Recommended.STRICT + " rejects", "Notes.write(Notes.java:");
+                    .contains("contextless-work=warn allows it", "Notes.write(Notes.java:");
         } finally {
             pool.shutdown();
         }

@@ -27,7 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>Executor beans, {@code @Async} and Reactor propagate the transaction
  * automatically. Use the {@code wrap} methods for everything else. The decision waits for wrapped work until the
  * transaction times out, and later work is rejected. Work that is wrapped outside a transaction runs outside one, which
- * {@code concordat.strict=true} permits on any thread.
+ * is permitted on any thread.
  */
 public final class GlobalTransactionContext {
 

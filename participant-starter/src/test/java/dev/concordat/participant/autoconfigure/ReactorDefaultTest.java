@@ -74,19 +74,15 @@ class ReactorDefaultTest {
     }
 
     @Test
-    void subscriptionsJoinWithAnExplicitAutoOrInStrictModeUnlessLimited() {
-        assertThat(joins(new MockEnvironment())).isFalse();
+    void subscriptionsJoinUnlessPropagationIsLimited() {
+        assertThat(joins(new MockEnvironment())).isTrue();
         assertThat(joins(new MockEnvironment().withProperty(PROPERTY, "AUTO"))).isTrue();
-        assertThat(joins(new MockEnvironment().withProperty("concordat.strict", "true")))
-                .isTrue();
-        assertThat(joins(new MockEnvironment()
-                        .withProperty("concordat.strict", "true")
-                        .withProperty(PROPERTY, "limited")))
+        assertThat(joins(new MockEnvironment().withProperty(PROPERTY, "limited")))
                 .isFalse();
     }
 
     private static boolean joins(MockEnvironment environment) {
-        return StrictModeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
+        return ScopeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
                 .joinsSubscriptions();
     }
 }

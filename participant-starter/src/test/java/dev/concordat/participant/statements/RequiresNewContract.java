@@ -48,8 +48,7 @@ abstract class RequiresNewContract {
         BranchScope.current()
                 .orElseThrow()
                 .setPolicy(
-                        new ScopePolicy(false, false, singleTransaction, mode, Signatures.NONE, new UndoneCalls(false)),
-                        false);
+                        new ScopePolicy(true, singleTransaction, mode, Signatures.NONE, new UndoneCalls(false)), false);
     }
 
     private void addOutermostAndNested(String name) {

@@ -59,7 +59,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
 @Import({
-    StrictModeConfiguration.class,
+    ScopeConfiguration.class,
     OnePhaseConfiguration.class,
     DiscoveryConfiguration.class,
     LockConfiguration.class,

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.adapter.jdkhttp.JdkClientBeanPostProce
 import dev.concordat.participant.internal.adapter.okhttp.OkHttpBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.springweb.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.webflux.WebClientBeanPostProcessor;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.FeignPropagation;
@@ -22,7 +21,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -35,9 +33,8 @@ class ConcordatClientsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    static JdkClientBeanPostProcessor concordatJdkClientBeans(
-            Environment environment, ObjectProvider<OutgoingCalls> calls) {
-        return new JdkClientBeanPostProcessor(StrictMode.of(environment), calls::getObject);
+    static JdkClientBeanPostProcessor concordatJdkClientBeans(ObjectProvider<OutgoingCalls> calls) {
+        return new JdkClientBeanPostProcessor(calls::getObject);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -81,9 +78,8 @@ class ConcordatClientsAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        static OkHttpBeanPostProcessor concordatOkHttpBeans(
-                Environment environment, ObjectProvider<OkHttpPropagation> propagation) {
-            return new OkHttpBeanPostProcessor(StrictMode.of(environment), propagation::getObject);
+        static OkHttpBeanPostProcessor concordatOkHttpBeans(ObjectProvider<OkHttpPropagation> propagation) {
+            return new OkHttpBeanPostProcessor(propagation::getObject);
         }
     }
 
@@ -111,8 +107,8 @@ class ConcordatClientsAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         static HttpComponentsBeanPostProcessor concordatHttpComponentsBeans(
-                Environment environment, ObjectProvider<HttpComponentsPropagation> propagation) {
-            return new HttpComponentsBeanPostProcessor(StrictMode.of(environment), propagation::getObject);
+                ObjectProvider<HttpComponentsPropagation> propagation) {
+            return new HttpComponentsBeanPostProcessor(propagation::getObject);
         }
     }
 }

@@ -77,7 +77,7 @@ public record ConcordatProperties(
      *     Their writes are not atomic.
      * @param migrate Superseded by initialize-schema. The value false means never.
      * @param initializeSchema Whether to create the starter's tables: always or never. The value embedded means
-     *     never. Outside strict mode, a missing table of fencing tokens is still created, with a warning.
+     *     never.
      * @param lockTimeout Lock timeout inside a branch, unless the session sets one. Use 0 for no timeout.
      * @param allowAutoCommitWrites Whether to allow writes outside a local transaction during a global one. Such writes
      *     are not atomic.

@@ -2,7 +2,6 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.grpc.ChannelBeanPostProcessor;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
@@ -17,7 +16,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GlobalClientInterceptor;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.util.function.SingletonSupplier;
@@ -53,8 +51,7 @@ class GrpcAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    static ChannelBeanPostProcessor concordatChannelBeans(
-            Environment environment, ObjectProvider<GrpcClientPropagation> propagation) {
-        return new ChannelBeanPostProcessor(StrictMode.of(environment), propagation::getObject);
+    static ChannelBeanPostProcessor concordatChannelBeans(ObjectProvider<GrpcClientPropagation> propagation) {
+        return new ChannelBeanPostProcessor(propagation::getObject);
     }
 }

@@ -50,10 +50,7 @@ class LibraryHooksAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({ContextRegistry.class, Hooks.class})
-    @ConditionalOnProperty(
-            name = StrictModeConfiguration.REACTOR_PROPAGATION,
-            havingValue = "auto",
-            matchIfMissing = true)
+    @ConditionalOnProperty(name = ScopeConfiguration.REACTOR_PROPAGATION, havingValue = "auto", matchIfMissing = true)
     static class ReactorConfiguration {
 
         @Bean
@@ -64,7 +61,6 @@ class LibraryHooksAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        @ConditionalOnFlag("concordat.strict")
         static ContextlessPipelines concordatContextlessPipelines() {
             return new ContextlessPipelines();
         }

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.spring.properties.IndependentPackagesP
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import javax.sql.DataSource;
@@ -94,6 +93,6 @@ class LocalTransactionsAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationVerifier concordatAnnotationPlacement(
             ConfigurableListableBeanFactory beans, Environment environment) {
-        return new AnnotationVerifier(beans, StrictMode.of(environment), environment);
+        return new AnnotationVerifier(beans, environment);
     }
 }

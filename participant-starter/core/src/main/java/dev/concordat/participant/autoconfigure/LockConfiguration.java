@@ -15,7 +15,6 @@ import dev.concordat.participant.internal.recovery.lifecycle.LeaseTerms;
 import dev.concordat.participant.internal.spring.properties.LockProperties;
 import dev.concordat.participant.internal.transaction.context.TransactionLocks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.FencingTokens;
 import java.util.function.Supplier;
@@ -29,7 +28,6 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -74,10 +72,9 @@ class LockConfiguration {
     @Lazy
     @DependsOnDatabaseInitialization
     @ConditionalOnMissingBean
-    FencingTokens concordatFencingTokens(
-            ObjectProvider<DataSource> dataSource, ConcordatProperties properties, Environment environment) {
-        boolean mayCreate = properties.participant().createsSchema();
-        return new JdbcFencingTokens(dataSource.getObject(), mayCreate, StrictMode.of(environment));
+    FencingTokens concordatFencingTokens(ObjectProvider<DataSource> dataSource, ConcordatProperties properties) {
+        return new JdbcFencingTokens(
+                dataSource.getObject(), properties.participant().createsSchema());
     }
 
     private static Supplier<LockClient> client(ObjectProvider<CoordinatorClient> coordinators) {

@@ -4,14 +4,12 @@ import dev.concordat.participant.internal.adapter.rocketmq.RocketMqPostProcessor
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.spring.properties.ExcludedBeansProperties;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.properties.WritesOutsideProperties;
 import dev.concordat.participant.internal.spring.report.Participation;
 import dev.concordat.participant.internal.spring.report.ParticipationReport;
 import dev.concordat.participant.internal.spring.report.UnsupportedClients;
 import dev.concordat.participant.internal.spring.report.UnsupportedParts;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,9 +51,9 @@ class ParticipationAutoConfiguration {
             WritesOutsideProperties properties, BeanFactory beans, ObjectProvider<ContextlessWork> contextless) {
         return new OutsideWrites(
                 properties.writesOutside(),
-                StrictModeConfiguration.callSites(beans),
+                ScopeConfiguration.callSites(beans),
                 System::nanoTime,
-                contextless.getIfAvailable(ContextlessWork::lenient));
+                contextless.getIfAvailable(ContextlessWork::rejecting));
     }
 
     @Bean
@@ -93,11 +91,7 @@ class ParticipationAutoConfiguration {
             ConfigurableListableBeanFactory beans, ExcludedBeansProperties properties, Environment environment) {
         Set<String> excluded = new HashSet<>(properties.excludedBeans());
         excluded.addAll(Exclusions.of(environment).excluded());
-        return new UnsupportedParts(
-                beans,
-                excluded,
-                SingleTransactionProperties.isSet(environment)
-                        && StrictMode.of(environment).strict());
+        return new UnsupportedParts(beans, excluded);
     }
 
     @Bean

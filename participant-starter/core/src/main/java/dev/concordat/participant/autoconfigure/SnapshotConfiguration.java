@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.spring.properties.SnapshotProperties;
 import dev.concordat.participant.internal.transaction.guard.SnapshotCacheOperations;
 import dev.concordat.participant.internal.transaction.guard.SnapshotJCacheOperations;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.CutRequest;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -24,7 +23,6 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /** Configures consistent reads. */
 @Configuration(proxyBeanMethods = false)
@@ -42,13 +40,10 @@ class SnapshotConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnFlag("concordat.participant.snapshots")
     SnapshotOrders concordatSnapshotOrders(
-            Identity identity,
-            Clusters clusters,
-            ObjectProvider<DataSourceRegistry> dataSources,
-            Environment environment) {
+            Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources) {
         CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
         DataSourceRegistry registry = dataSources.getIfAvailable();
-        if (registry != null && StrictMode.of(environment).strict()) {
+        if (registry != null) {
             registry.refuseSharedPools();
         }
         return new SnapshotOrders(self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry));

@@ -2,7 +2,6 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.datasource.StrayDataSources;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -18,6 +17,6 @@ class StrayDataSourceAutoConfiguration {
 
     @Bean
     StrayDataSources concordatStrayDataSources(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new StrayDataSources(beans, Exclusions.of(environment), StrictMode.of(environment));
+        return new StrayDataSources(beans, Exclusions.of(environment));
     }
 }

@@ -20,7 +20,6 @@ import dev.concordat.participant.internal.spring.properties.PurgeProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.spi.Enlister;
@@ -51,8 +50,7 @@ class TccConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static TccMethods concordatTccMethods(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new TccMethods(
-                beans, StrictMode.of(environment), new HandlerResults(SingleTransactionProperties.isSet(environment)));
+        return new TccMethods(beans, new HandlerResults(SingleTransactionProperties.isSet(environment)));
     }
 
     @Bean

@@ -6,7 +6,6 @@ import dev.concordat.participant.internal.spring.properties.ThreadsProperties;
 import dev.concordat.participant.internal.spring.threads.AsyncPostProcessor;
 import dev.concordat.participant.internal.spring.threads.ExcludedExecutors;
 import dev.concordat.participant.internal.spring.threads.ExecutorPostProcessor;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import io.github.resilience4j.common.bulkhead.configuration.CommonThreadPoolBulkheadConfigurationProperties;
 import io.github.resilience4j.core.ContextPropagator;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -20,7 +19,6 @@ import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 
 /**
  * Propagates global transactions to the threads of executors, {@code @Async} methods, circuit breakers and bulkheads.
@@ -33,10 +31,8 @@ class ThreadsAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ExecutorPostProcessor concordatExecutorPostProcessor(
-            ConfigurableBeanFactory beans, Environment environment) {
-        return new ExecutorPostProcessor(
-                excludedExecutors(beans)::names, StrictMode.of(environment).strict());
+    static ExecutorPostProcessor concordatExecutorPostProcessor(ConfigurableBeanFactory beans) {
+        return new ExecutorPostProcessor(excludedExecutors(beans)::names);
     }
 
     @Bean

@@ -4,7 +4,6 @@ import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.EnvironmentAware;
@@ -36,10 +35,10 @@ public final class OutgoingCalls implements EnvironmentAware {
         return new OutgoingCalls(hosts, true);
     }
 
-    /** Applies {@code concordat.strict} and {@code concordat.defaults}. Spring calls this for a bean. */
+    /** Applies  {@code concordat.defaults}. Spring calls this for a bean. */
     @Override
     public void setEnvironment(Environment environment) {
-        opener.setStrictMode(StrictMode.of(environment));
+
         earlyDefaults = Defaults.selected(environment).map("2027"::equals).orElse(true);
     }
 

@@ -112,8 +112,7 @@ class ExcludedExecutorsTest {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ThreadsAutoConfiguration.class))
                 .withUserConfiguration(Pools.class, Tasks.class)
-                .withPropertyValues(
-                        "concordat.strict=true", "pool=audit", "concordat.threads.excluded-executors=" + name);
+                .withPropertyValues("pool=audit", "concordat.threads.excluded-executors=" + name);
     }
 
     private List<String> tasksOutside(ApplicationContext context) {

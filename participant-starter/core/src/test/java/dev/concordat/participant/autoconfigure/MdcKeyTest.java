@@ -29,7 +29,7 @@ class MdcKeyTest {
                 Duration.ofMinutes(1),
                 System::nanoTime);
         scope.setPolicy(
-                StrictModeConfiguration.concordatScopePolicy(
+                ScopeConfiguration.concordatScopePolicy(
                         new MockEnvironment().withProperty("concordat.mdc-key", value), Signatures.NONE),
                 false);
         MDC.clear();

@@ -18,7 +18,7 @@ class RequiresNewBindingTest {
     private static final String NAME = "concordat.participant.requires-new";
 
     private static RequiresNew.@Nullable Mode modeOf(MockEnvironment environment) {
-        return StrictModeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
+        return ScopeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
                 .requiresNew();
     }
 

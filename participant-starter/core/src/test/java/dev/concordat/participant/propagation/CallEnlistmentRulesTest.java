@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
-import org.springframework.mock.env.MockEnvironment;
 
 /** Tests which calls get a branch. */
 class CallEnlistmentRulesTest {
@@ -132,8 +131,7 @@ class CallEnlistmentRulesTest {
     }
 
     @Test
-    void warningOfAnUnlistedHostDoesNotRecommendStrictModeIfItIsOn() {
-        boundTransaction.calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+    void warningOfAnUnlistedHostSaysThatWritesAreRejected() {
 
         assertThat(boundTransaction.calls.opener().open(URI.create("http://mail/a"), null))
                 .isPresent();
@@ -142,8 +140,7 @@ class CallEnlistmentRulesTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .singleElement()
                 .asString()
-                .contains(ELSEWHERE, "may write are rejected")
-                .doesNotContain("concordat.strict");
+                .contains(ELSEWHERE, "may write are rejected");
     }
 
     @Test

@@ -3,10 +3,7 @@ package dev.concordat.participant.propagation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
@@ -26,9 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.mock.env.MockEnvironment;
 
-/** Tests that strict mode lets a task without a transaction context read from a listed host, and only read. */
+/** Tests that a task without a transaction context can read from a listed host, and only read. */
 class ContextlessReadTest {
 
     @AutoClose
@@ -40,9 +36,8 @@ class ContextlessReadTest {
     private final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));
 
     @BeforeEach
-    void setStrict() throws Exception {
-        calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
-        calls.setContextlessWork(new ContextlessWork(StrictMode.ON, true, new CallSites(List.of())));
+    void startPoolThread() throws Exception {
+
         pool.submit(() -> {}).get();
     }
 

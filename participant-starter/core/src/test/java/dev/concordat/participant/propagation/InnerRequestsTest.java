@@ -19,7 +19,6 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.support.HttpRequestWrapper;
-import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.ClientRequest;
@@ -148,8 +147,8 @@ class InnerRequestsTest {
     }
 
     @Test
-    void strictModeRejectsASecondRequestOfALowerClient() {
-        calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+    void rejectsASecondRequestOfALowerClient() {
+
         String header =
                 calls.opener().open(URI.create(called), null).orElseThrow().header();
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.adapter.springweb.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.springweb.RestClients;
 import dev.concordat.participant.internal.adapter.webflux.WebClientBeanPostProcessor;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import feign.Feign;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
-import org.springframework.mock.env.MockEnvironment;
 import org.springframework.mock.http.client.MockClientHttpResponse;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
@@ -232,8 +230,8 @@ class OuterFailuresTest {
     }
 
     @Test
-    void strictModeRejectsAnOkHttpClientWhoseOrderCannotBeRestored() {
-        transaction.calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+    void rejectsAnOkHttpClientWhoseOrderCannotBeRestored() {
+
         OkHttpClient client = withFirst(chain -> chain.proceed(chain.request()))
                 .newBuilder()
                 .eventListener(EventListener.NONE)
@@ -259,8 +257,8 @@ class OuterFailuresTest {
 
     @Test
     @SuppressWarnings("deprecation") // Creates the tag of older versions.
-    void strictModeRejectsAWriteThroughAnOlderRetrofit() throws NoSuchMethodException {
-        transaction.calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+    void rejectsAWriteThroughAnOlderRetrofit() throws NoSuchMethodException {
+
         Invocation withoutInstance = Invocation.of(RetrofitRooms.class.getMethod("get", String.class), List.of());
         Request request = new Request.Builder()
                 .url(ok.toString())
@@ -307,7 +305,7 @@ class OuterFailuresTest {
     }
 
     @Test
-    void strictModeRecognizesARepeatWithAnotherQueryAndBody() throws IOException {
+    void recognizesARepeatWithAnotherQueryAndBody() throws IOException {
         OkHttpClient client = withFirst(chain -> {
             Request.Builder request = chain.request().newBuilder();
             chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
@@ -316,11 +314,9 @@ class OuterFailuresTest {
                     .post(RequestBody.create(new byte[] {2}))
                     .build());
         });
-        try (BoundTransaction strict = new BoundTransaction(new ScopePolicy(true, true))) {
-            TestClient.get(client, ok);
+        TestClient.get(client, ok);
 
-            assertThat(strict.abortCause()).isEqualTo("lost-call");
-        }
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test

@@ -1,23 +1,20 @@
 package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.adapter.contextpropagation.BranchScopeAccessor;
 import dev.concordat.participant.internal.adapter.reactor.ContextlessPipelines;
 import dev.concordat.participant.internal.adapter.reactor.ReactorPropagation;
-import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
-import dev.concordat.participant.internal.transaction.context.ThreadBinding;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -60,19 +57,20 @@ class ReactorSubscriptionsTest {
         }
     }
 
-    private void start(boolean strict) {
+    private void start() {
         ContextRegistry.getInstance().registerThreadLocalAccessor(new BranchScopeAccessor());
-        context.register(ReactorPropagation.class, Listener.class);
-        if (strict) {
-            context.register(ContextlessPipelines.class);
-        }
+        context.register(ReactorPropagation.class, ContextlessPipelines.class, Listener.class);
         context.refresh();
     }
 
     /** Runs the body in a transaction, waits as its decision does, and returns the cause of its abort. */
-    private String inTransaction(boolean strict, Runnable body) {
-        start(strict);
-        try (BoundTransaction transaction = new BoundTransaction(new ScopePolicy(strict, strict))) {
+    private String inTransaction(Runnable body) {
+        return inTransaction(ScopePolicy.DEFAULT, body);
+    }
+
+    private String inTransaction(ScopePolicy policy, Runnable body) {
+        start();
+        try (BoundTransaction transaction = new BoundTransaction(policy)) {
             body.run();
             transaction.scope.tasks().awaitAll();
             return transaction.abortCause();
@@ -90,31 +88,31 @@ class ReactorSubscriptionsTest {
 
     @Test
     void aSubscriptionByMethodReferenceParticipatesAndIsAwaited() {
-        inTransaction(true, () -> List.of(pipeline()).forEach(Mono::subscribe));
+        inTransaction(() -> List.of(pipeline()).forEach(Mono::subscribe));
 
         assertThat(work).isCompletedWithValue(Work.PARTICIPATES);
     }
 
     @Test
     void anEventListenersPipelineParticipatesAndIsAwaited() {
-        inTransaction(true, () -> context.publishEvent(pipeline()));
+        inTransaction(() -> context.publishEvent(pipeline()));
 
         assertThat(work).isCompletedWithValue(Work.PARTICIPATES);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFrameworksSubscriptionParticipatesOnlyInStrictMode(boolean strict) {
+    void aFrameworksSubscriptionParticipatesUnlessPropagationIsLimited(boolean joins) {
         inTransaction(
-                strict, () -> DataBufferUtils.subscriberInputStream(pipeline().then(Mono.<DataBuffer>empty()), 1));
+                new ScopePolicy(joins, false, null, Signatures.NONE, new UndoneCalls(false)),
+                () -> DataBufferUtils.subscriberInputStream(pipeline().then(Mono.<DataBuffer>empty()), 1));
 
-        assertThat(work.join()).isEqualTo(strict ? Work.PARTICIPATES : Work.INDEPENDENT);
+        assertThat(work.join()).isEqualTo(joins ? Work.PARTICIPATES : Work.INDEPENDENT);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void replacingTheContextKeepsTheTransaction(boolean strict) {
-        inTransaction(strict, () -> pipeline()
+    @Test
+    void replacingTheContextKeepsTheTransaction() {
+        inTransaction(() -> pipeline()
                 .contextWrite(old -> Context.of("a", 1))
                 .subscribeOn(Schedulers.boundedElastic())
                 .block());
@@ -124,16 +122,15 @@ class ReactorSubscriptionsTest {
 
     @Test
     void aFlowAdapterKeepsTheTransaction() {
-        inTransaction(
-                false, () -> JdkFlowAdapter.flowPublisherToFlux(JdkFlowAdapter.publisherToFlowPublisher(pipeline()))
-                        .blockLast());
+        inTransaction(() -> JdkFlowAdapter.flowPublisherToFlux(JdkFlowAdapter.publisherToFlowPublisher(pipeline()))
+                .blockLast());
 
         assertThat(work.join()).isEqualTo(Work.PARTICIPATES);
     }
 
     @Test
     void aSharedSourceDoesNotLendItsTransactionToOtherSubscribers() {
-        inTransaction(true, () -> {
+        inTransaction(() -> {
             Sinks.One<String> token = Sinks.one();
             Mono<String> shared =
                     token.asMono().publishOn(Schedulers.parallel()).cache();
@@ -150,7 +147,7 @@ class ReactorSubscriptionsTest {
 
     @Test
     void aMethodReferenceDoesNotHideALostContext() {
-        start(true);
+        start();
         CompletableFuture.supplyAsync(pipeline()::block).join();
 
         assertThat(work.join()).isEqualTo(Work.REJECTED);
@@ -158,7 +155,7 @@ class ReactorSubscriptionsTest {
 
     @Test
     void aSchedulerDoesNotHideALostContext() {
-        start(true);
+        start();
         CompletableFuture.runAsync(() -> Schedulers.boundedElastic().schedule(this::doWork))
                 .join();
 
@@ -167,7 +164,7 @@ class ReactorSubscriptionsTest {
 
     @Test
     void aStageOfAFutureFromOutsideATransactionHasNoContext() {
-        start(true);
+        start();
         Sinks.One<String> value = Sinks.one();
         CompletableFuture<Boolean> stage =
                 value.asMono().then(pipeline()).toFuture().thenApply(tick -> Handover.lacksContext(true));
@@ -179,7 +176,7 @@ class ReactorSubscriptionsTest {
 
     @Test
     void outsideAppliesToACallThatTheTransactionAssembled() {
-        start(false);
+        start();
         try (BoundTransaction transaction = new BoundTransaction()) {
             WebClient client = new BranchPropagationFilter(transaction.calls)
                     .instrument(WebClient.builder()
@@ -199,65 +196,30 @@ class ReactorSubscriptionsTest {
     }
 
     @Test
-    void aFutureThatOutlivesTheDecisionContinuesIndependently() {
-        Sinks.Empty<Void> slow = Sinks.empty();
-
-        String cause = inTransaction(false, () -> {
-            CompletableFuture<?> future = slow.asMono().then(pipeline()).toFuture();
-            assertThatThrownBy(() -> future.get(1, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-        });
-        slow.tryEmitEmpty().orThrow();
-
-        assertThat(cause).isEqualTo("none");
-        assertThat(work.join()).isEqualTo(Work.INDEPENDENT);
-        assertThat(ThreadBinding.hasContext()).isFalse();
-    }
-
-    @Test
-    void aFutureOfAnAbortedTransactionStaysInIt() {
-        Sinks.Empty<Void> slow = Sinks.empty();
-
-        inTransaction(false, () -> {
-            var unused = slow.asMono().then(pipeline()).toFuture();
-            BranchScope.current().orElseThrow().branches().setRollbackOnly(AbortCode.LOST_CALL, "no response");
-        });
-        slow.tryEmitEmpty().orThrow();
-
-        assertThat(work.join()).isEqualTo(Work.PARTICIPATES);
-    }
-
-    @Test
-    void strictModeWaitsForAFuture() {
-        inTransaction(true, () -> {
+    void theDecisionWaitsForAFuture() {
+        inTransaction(() -> {
             var unused = pipeline().toFuture();
         });
 
         assertThat(work).isCompletedWithValue(Work.PARTICIPATES);
     }
 
-    @Test
-    void theDecisionDoesNotWaitForAFutureThatHasItsFallback() {
-        assertThat(inTransaction(false, () -> Mono.never().toFuture().complete("fallback")))
-                .isEqualTo("none");
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFailureAbortsUnlessItHasACallback(boolean handled) {
-        String cause = inTransaction(true, () -> Mono.error(new IllegalStateException("declined"))
+        String cause = inTransaction(() -> Mono.error(new IllegalStateException("declined"))
                 .subscribe(value -> {}, handled ? failure -> {} : null, null));
 
         assertThat(cause).isEqualTo(handled ? "none" : "failed-work");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void threadLocalsAreNotRestoredForEachElement(boolean strict) {
+    @Test
+    void threadLocalsAreNotRestoredForEachElement() {
         AtomicInteger reads = new AtomicInteger();
         ContextRegistry.getInstance()
                 .registerThreadLocalAccessor("counted", reads::incrementAndGet, value -> {}, () -> {});
         try {
-            inTransaction(strict, () -> Flux.range(0, 1_000)
+            inTransaction(() -> Flux.range(0, 1_000)
                     .flatMap(number -> Mono.just(number).map(String::valueOf))
                     .blockLast());
         } finally {

@@ -102,7 +102,7 @@ class OutboxAutoConfiguration {
                         rows::getObject,
                         new ConversationMessages(stores.getObject(), dataSources)))::obtain,
                 SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))::obtain,
-                SingletonSupplier.of(() -> contextless.getIfAvailable(ContextlessWork::lenient))::obtain,
+                SingletonSupplier.of(() -> contextless.getIfAvailable(ContextlessWork::rejecting))::obtain,
                 properties.maxMessageSize().toBytes());
     }
 

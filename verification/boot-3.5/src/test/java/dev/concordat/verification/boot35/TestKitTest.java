@@ -99,7 +99,7 @@ class TestKitTest {
 
     @Test
     void defaultsApplyExceptForADynamicProperty(@Autowired ScopePolicy policy, @Autowired Environment environment) {
-        assertThat(policy).returns(true, ScopePolicy::singleTransaction).returns(true, ScopePolicy::strict);
+        assertThat(policy).returns(true, ScopePolicy::singleTransaction);
         assertThat(Defaults.isSet(environment, "concordat.participant.padded-xa-names"))
                 .isFalse();
     }

@@ -16,7 +16,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.UndoneCalls;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
@@ -236,7 +235,7 @@ class GrpcCallsTest {
     void anInterceptorThatHidesAnUndoneWriteAborts(boolean outer) throws IOException {
         BranchScope.current()
                 .orElseThrow()
-                .setPolicy(new ScopePolicy(false, false, false, null, Signatures.NONE, new UndoneCalls(true)), false);
+                .setPolicy(new ScopePolicy(true, false, null, Signatures.NONE, new UndoneCalls(true)), false);
         Channel failing = serve(participant("i-0", "i-0"), (request, response) -> {
             write(request, response);
             throw new IllegalStateException("planned");
@@ -400,7 +399,7 @@ class GrpcCallsTest {
 
     @Test
     void strictModeRejectsACustomChannelBeanThatDoesNotPropagate() throws IOException {
-        ChannelBeanPostProcessor beans = new ChannelBeanPostProcessor(StrictMode.ON, () -> propagation);
+        ChannelBeanPostProcessor beans = new ChannelBeanPostProcessor(() -> propagation);
         Channel plain = participant();
         Channel propagating = new Custom(below(plain));
 

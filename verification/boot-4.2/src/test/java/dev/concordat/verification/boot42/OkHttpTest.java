@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.OkHttpPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
@@ -261,8 +260,8 @@ class OkHttpTest {
     }
 
     private OkHttpClient bean(OkHttpClient original) {
-        return (OkHttpClient) new OkHttpBeanPostProcessor(StrictMode.OFF, () -> propagation)
-                .postProcessAfterInitialization(original, "client");
+        return (OkHttpClient)
+                new OkHttpBeanPostProcessor(() -> propagation).postProcessAfterInitialization(original, "client");
     }
 
     private Call call(OkHttpClient caller, String path) {

@@ -11,8 +11,8 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Reports at startup each {@link LibraryMember} that a library on the class path lacks. It only warns, in strict mode
- * too, because the application may never use that part of the library.
+ * Reports at startup each {@link LibraryMember} that a library on the class path lacks. It only warns,
+ * because the application may never use that part of the library.
  */
 public final class MemberCheck {
 

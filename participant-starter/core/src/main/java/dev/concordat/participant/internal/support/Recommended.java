@@ -10,7 +10,6 @@ public final class Recommended {
     public static final String DEFAULTS = "concordat.defaults=" + SET;
 
     public static final String SINGLE_TRANSACTION = forFlag("concordat.single-transaction");
-    public static final String STRICT = forFlag("concordat.strict");
 
     private Recommended() {}
 

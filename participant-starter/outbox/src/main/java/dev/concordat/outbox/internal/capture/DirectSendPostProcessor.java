@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
-/** Makes the beans through which messages can bypass the outbox log a warning inside a global transaction. */
+/** Makes the beans through which messages can bypass the outbox reject a send inside a global transaction. */
 public final class DirectSendPostProcessor implements BeanPostProcessor {
 
     /** The methods to watch, by the name of their type, because all these libraries are optional. */
@@ -34,10 +34,10 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String name) {
         for (Map.Entry<Class<?>, Pattern> watched : watchedTypes.entrySet()) {
             if (watched.getKey().isInstance(bean) && isProxyable(bean.getClass())) {
-                DirectSends warnings = new DirectSends(name);
+                DirectSends sends = new DirectSends(name);
                 return TemplatePostProcessor.proxy(bean, call -> {
                     if (watched.getValue().matcher(call.getMethod().getName()).matches()) {
-                        warnings.warnInTransaction();
+                        sends.rejectInTransaction();
                     }
                     return call.proceed();
                 });

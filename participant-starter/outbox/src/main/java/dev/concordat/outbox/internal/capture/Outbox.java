@@ -2,8 +2,6 @@ package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -19,8 +17,6 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the messages that the application sends inside a global transaction. They join the current local transaction.
@@ -28,9 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Outbox {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
-
-    private final WarnOnce warnedOfUntracked = new WarnOnce();
     private final Supplier<HeldBranches> held;
     private final Supplier<ObservationRegistry> observations;
     private final Supplier<ContextlessWork> contextless;
@@ -138,20 +131,12 @@ public final class Outbox {
             // Its messages become a branch of their own after the local commit.
             scope.branches().requireTwoPhaseCommit();
         }
-        if (transaction == null
-                && SendingTransaction.isUntracked()
-                && scope.policy().strict()) {
+        if (transaction == null && SendingTransaction.isUntracked()) {
             throw refusal(
-                    "concordat.strict=true rejects a message under a JmsTransactionManager or RabbitTransactionManager"
-                            + " that is not a bean, because that manager's rollback would not withhold it. Declare the manager as a bean");
+                    "a message under a JmsTransactionManager or RabbitTransactionManager"
+                            + " that is not a bean is rejected, because that manager's rollback would not withhold it. Declare the manager as a bean");
         }
-        if (transaction == null && SendingTransaction.isUntracked() && warnedOfUntracked.tryAcquire()) {
-            LOG.warn(
-                    "A message was sent under a JmsTransactionManager or RabbitTransactionManager that is not a bean, so that"
-                            + " manager's rollback does not withhold it. Declare the manager as a bean. "
-                            + Recommended.STRICT + " rejects this, transaction={}",
-                    scope.transaction());
-        }
+
         return transaction == null
                 ? null
                 : LocalMessages.of(transaction, held.get(), messages -> {

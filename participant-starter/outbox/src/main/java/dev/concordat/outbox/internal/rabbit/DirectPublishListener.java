@@ -11,11 +11,11 @@ import org.springframework.amqp.rabbit.connection.AbstractConnectionFactory;
 final class DirectPublishListener implements TrafficListener {
 
     private final TrafficListener next;
-    private final DirectSends warnings;
+    private final DirectSends sends;
 
-    DirectPublishListener(TrafficListener next, DirectSends warnings) {
+    DirectPublishListener(TrafficListener next, DirectSends sends) {
         this.next = next;
-        this.warnings = warnings;
+        this.sends = sends;
     }
 
     static void install(AbstractConnectionFactory factory, String bean) {
@@ -31,7 +31,7 @@ final class DirectPublishListener implements TrafficListener {
     @Override
     public void write(Command command) {
         if (command.getMethod() instanceof AMQP.Basic.Publish) {
-            warnings.warnInTransaction();
+            sends.rejectInTransaction();
         }
         next.write(command);
     }

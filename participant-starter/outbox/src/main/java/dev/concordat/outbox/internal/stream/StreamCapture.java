@@ -4,8 +4,6 @@ import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.Channels;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.detection.Callers;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -14,8 +12,6 @@ import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cloud.stream.binder.Binder;
@@ -26,14 +22,12 @@ import org.springframework.cloud.stream.config.BindingServiceProperties;
 import org.springframework.cloud.stream.config.ProducerMessageHandlerCustomizer;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Environment;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
 
 /** Adds the outbox to the output bindings of Spring Cloud Stream, whose templates are not beans. Thread-safe. */
 public final class StreamCapture implements DefaultBinderFactory.Listener, SmartInitializingSingleton {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StreamCapture.class);
     private static final String PREFIX = "stream:";
 
     private final ListableBeanFactory beans;
@@ -86,18 +80,11 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
         ProducerMessageHandlerCustomizer<MessageHandler> capturing = (handler, destination) -> {
             application.configure(handler, destination);
             if (channel == null || isAsynchronous() || !channel.capture(handler, destination)) {
-                if (StrictMode.of(beans.getBean(Environment.class)).strict()) {
-                    // Spring Cloud Stream only logs an exception here, after which an asynchronous send is lost.
-                    throw new ServiceConfigurationError("concordat.strict=true rejects the binding to '" + destination
-                            + "', because its messages would bypass the outbox. Use the Kafka or RabbitMQ (AMQP) binder"
-                            + " without StreamBridge.setAsync");
-                }
-                LOG.warn(
-                        "StreamBridge sends to this destination bypass the outbox, and are published even if a global transaction aborts."
-                                + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync. "
-                                + Recommended.STRICT + " rejects this, binder={}, destination={}",
-                        name,
-                        destination);
+
+                // Spring Cloud Stream only logs an exception here, after which an asynchronous send is lost.
+                throw new ServiceConfigurationError("Rejected the binding to '" + destination
+                        + "', because its messages would bypass the outbox. Use the Kafka or RabbitMQ (AMQP) binder"
+                        + " without StreamBridge.setAsync");
             }
         };
         StreamMember.CUSTOMIZER.set(binder, capturing);

@@ -28,7 +28,7 @@ class SessionResetIT {
 
     private static EnlistingConnection refusing(Connection pooled) {
         OutsideWrites outside =
-                new OutsideWrites(Mode.REFUSE, new CallSites(List.of()), System::nanoTime, ContextlessWork.lenient());
+                new OutsideWrites(Mode.REFUSE, new CallSites(List.of()), System::nanoTime, ContextlessWork.rejecting());
         outside.onApplicationReady();
         return new EnlistingConnection(
                 pooled,

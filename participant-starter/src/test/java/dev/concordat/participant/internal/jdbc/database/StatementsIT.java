@@ -9,7 +9,6 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
@@ -52,10 +51,6 @@ class StatementsIT {
         fixture.execute("create function passes_on(what text) returns text language sql as 'select tells(what)'");
         fixture.execute("create procedure works(what text) language plpgsql as"
                 + " 'begin insert into note values (what); end'");
-    }
-
-    private static void makeStrict() {
-        BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true), false);
     }
 
     @BeforeEach
@@ -247,16 +242,14 @@ class StatementsIT {
     }
 
     @Test
-    void strictModeDetectsANewTransactionOnTheDriversConnection() throws Exception {
+    void detectsANewTransactionOnTheDriversConnection() throws Exception {
         fixture.inBranch(connection -> {
-            makeStrict();
             JdbcFixture.execute(
                     connection.unwrap(org.postgresql.core.BaseConnection.class), "insert into note values ('a')");
         });
         assertThat(fixture.prepared()).hasSize(1);
 
         assertThatThrownBy(() -> fixture.inBranch(connection -> {
-                    makeStrict();
                     Connection driver = connection.unwrap(org.postgresql.core.BaseConnection.class);
                     JdbcFixture.execute(driver, "insert into note values ('b')");
                     driver.commit();
@@ -267,12 +260,12 @@ class StatementsIT {
     }
 
     @Test
-    void strictModeRejectsAFunctionThatWritesLargeObjectsOutsideALocalTransaction() throws Exception {
+    void rejectsAFunctionThatWritesLargeObjectsOutsideALocalTransaction() throws Exception {
         fixture.execute(
                 "create function stores() returns void language plpgsql as $$begin execute 'select lo_' || 'creat(-1)'; end$$");
         BranchScope.Binding binding = fixture.begin();
         try (Connection connection = fixture.connect()) {
-            makeStrict();
+
             assertThatThrownBy(() -> JdbcFixture.execute(connection, "select stores()"))
                     .isInstanceOf(BranchRefusedException.class);
             assertThatThrownBy(() -> JdbcFixture.execute(connection, "select 1 / 0"))

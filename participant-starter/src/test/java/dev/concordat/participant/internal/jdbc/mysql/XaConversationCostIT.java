@@ -6,7 +6,6 @@ import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
 import javax.sql.DataSource;
@@ -78,12 +77,6 @@ class XaConversationCostIT extends ConversationCostContract {
 
     @Test
     void branchSendsAFixedNumberOfStatements() {
-        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 12);
-    }
-
-    @Test
-    void strictModeAddsTwoStatementsOnMySql() {
-        assertThat(countInBranch(STATEMENT, new ScopePolicy(true, true)))
-                .isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 14);
+        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 14);
     }
 }

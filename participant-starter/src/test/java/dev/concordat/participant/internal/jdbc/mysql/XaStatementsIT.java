@@ -9,9 +9,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
@@ -137,14 +135,13 @@ class XaStatementsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"call escapes()", "{call escapes()}", "select unlocks()"})
-    void routineCannotSwitchReadOnlyModeOffInStrictMode(String sql) {
+    void routineCannotSwitchReadOnlyModeOff(String sql) {
         fixture.plain.execute("create procedure if not exists escapes() begin set session transaction read write;"
                 + " insert into note (text) values ('p'); end");
         fixture.plain.execute("create function if not exists unlocks() returns int deterministic"
                 + " begin set session transaction read write; return 1; end");
 
         assertThatThrownBy(() -> outsideLocalTransaction(() -> {
-                    BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true), false);
                     fixture.jdbc.execute((ConnectionCallback<Boolean>) connection -> {
                         JdbcFixture.execute(connection, sql);
                         JdbcFixture.execute(connection, "insert into note (text) values ('next')");

@@ -92,9 +92,7 @@ class DefaultsTest {
     }
 
     private static void assertRules(ApplicationContext context, boolean singleTransaction, boolean strict) {
-        assertThat(context.getBean(ScopePolicy.class))
-                .returns(singleTransaction, ScopePolicy::singleTransaction)
-                .returns(strict, ScopePolicy::strict);
+        assertThat(context.getBean(ScopePolicy.class)).returns(singleTransaction, ScopePolicy::singleTransaction);
         assertThat(context.containsBean(STRICT_BEAN)).isEqualTo(strict);
     }
 

@@ -15,6 +15,8 @@ import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
@@ -55,7 +57,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A shop with {@code concordat.single-transaction} calls two instances of a stock service without it. All are strict. */
+/** A shop with {@code concordat.single-transaction} calls two instances of a stock service without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(OutputCaptureExtension.class)
@@ -145,7 +147,9 @@ class DubboTest {
     void anUnsignedCallIsRefusedAndAbortsDespiteAFallback(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         Runnable unsigned = () -> {
-            BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true, true), false);
+            BranchScope.current()
+                    .orElseThrow()
+                    .setPolicy(new ScopePolicy(true, true, null, Signatures.NONE, new UndoneCalls(false)), false);
             addIgnoringFailure(remote, "count");
         };
 
@@ -511,7 +515,7 @@ class DubboTest {
     }
 
     @Test
-    void strictModeRejectsACallWithoutTheContext() {
+    void rejectsACallWithoutTheContext() {
         Stock remote = shop.refer(stock.url("dubbo"));
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.incoming.RefusalLog;
 import dev.concordat.participant.internal.transaction.incoming.RefusalResponse;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.SnapshotHeader;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -182,9 +181,7 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
             if (status.isOk() == last.status().isOk()) {
                 withheld.forEach(Runnable::run);
             }
-            if (status.isOk() && fields.containsKey(UnverifiedRoute.HEADER)) {
-                status = GrpcMapping.UNVERIFIED;
-            }
+
         } catch (RuntimeException e) {
             LOG.warn(
                     "Could not send a gRPC response, method={}",

@@ -1,7 +1,5 @@
 package dev.concordat.participant.internal.adapter.grpc;
 
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -12,25 +10,20 @@ import java.io.InputStream;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 
 /**
  * Adds propagation to the channel beans that gRPC has built. An application's own channel class is left unchanged,
- * because it may be injected by that type. Strict mode rejects it unless it propagates.
+ * because it may be injected by that type. It is rejected unless it propagates.
  */
 public final class ChannelBeanPostProcessor implements BeanPostProcessor, PriorityOrdered {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ChannelBeanPostProcessor.class);
-
-    private final StrictMode mode;
     private final Supplier<GrpcClientPropagation> propagation;
 
-    public ChannelBeanPostProcessor(StrictMode mode, Supplier<GrpcClientPropagation> propagation) {
-        this.mode = mode;
+    public ChannelBeanPostProcessor(Supplier<GrpcClientPropagation> propagation) {
+
         this.propagation = propagation;
     }
 
@@ -41,14 +34,9 @@ public final class ChannelBeanPostProcessor implements BeanPostProcessor, Priori
         }
         if (!bean.getClass().getName().startsWith("io.grpc.")
                 || Modifier.isPublic(bean.getClass().getModifiers())) {
-            if (!mode.strict()) {
-                LOG.warn(
-                        "A custom gRPC channel propagates global transactions only if it uses GrpcClientPropagation. "
-                                + Recommended.STRICT + " rejects it otherwise, bean={}",
-                        name);
-            } else if (!propagates(channel)) {
+            if (!propagates(channel)) {
                 throw new IllegalStateException(
-                        "concordat.strict=true rejects the bean '" + name + "', because its"
+                        "The bean '" + name + "' is rejected, because its"
                                 + " calls do not carry a global transaction. Add the GrpcClientPropagation bean to the channel");
             }
             return bean;

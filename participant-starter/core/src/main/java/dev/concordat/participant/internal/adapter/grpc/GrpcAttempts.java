@@ -3,16 +3,13 @@ package dev.concordat.participant.internal.adapter.grpc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
-import dev.concordat.participant.internal.transaction.outgoing.LenientCall;
+import dev.concordat.participant.internal.transaction.outgoing.NetworkAttempt;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,15 +28,15 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
     private static final int FAILED = 500;
 
-    private final Supplier<LenientCall> opener;
-    private final LenientCall first;
+    private final Supplier<NetworkAttempt> opener;
+    private final NetworkAttempt first;
     private final List<AttemptTracer> attempts = new ArrayList<>();
     private @Nullable BranchRefusedException refusal;
     private boolean closed;
     private final AtomicInteger clientCalls = new AtomicInteger();
 
     /** {@code opener} opens the attempts after the first. */
-    GrpcAttempts(LenientCall first, Supplier<LenientCall> opener) {
+    GrpcAttempts(NetworkAttempt first, Supplier<NetworkAttempt> opener) {
         this.first = first;
         this.opener = opener;
     }
@@ -52,14 +49,14 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         return new AttemptTracer(info.isTransparentRetry());
     }
 
-    private synchronized Map<String, String> open(AttemptTracer attemptTracer, @Nullable SocketAddress local) {
+    private synchronized Map<String, String> open(AttemptTracer attemptTracer) {
         if (!closed) {
             try {
                 if (!attempts.isEmpty()) {
                     attemptTracer.call = takeUnprocessed(attemptTracer).orElseGet(opener);
                 }
                 attempts.add(attemptTracer);
-                return attemptTracer.call.headers(local);
+                return attemptTracer.call.headers();
             } catch (BranchRefusedException e) {
                 refusal = e;
             }
@@ -69,7 +66,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
     }
 
     /** No server has seen the attempt that a transparent retry replaces, as after GOAWAY, so its branch is used again. */
-    private Optional<LenientCall> takeUnprocessed(AttemptTracer retry) {
+    private Optional<NetworkAttempt> takeUnprocessed(AttemptTracer retry) {
         Optional<AttemptTracer> replaced = attempts.stream()
                 .filter(earlier -> retry.transparentRetry && earlier.ended && earlier.trailers == null)
                 .reduce((earlier, later) -> later);
@@ -78,7 +75,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
     }
 
     /** Closes the call without recording it, if its only attempt was rejected unprocessed. Returns the unused branch then. */
-    synchronized Optional<LenientCall> closeUnused() {
+    synchronized Optional<NetworkAttempt> closeUnused() {
         if (attempts.size() != 1 || refusal != null) {
             return Optional.empty();
         }
@@ -152,11 +149,6 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
                 && trailers.keys().stream().noneMatch(name -> name.startsWith("concordat-"));
     }
 
-    /** Aborts after {@link #close}, like {@link LenientCall#onVotesRemoved}. */
-    BranchRefusedException onVotesRemoved() {
-        return first.onVotesRemoved();
-    }
-
     /** Fails a consistent read whose call did not reach the holder. An enlisted call is already recorded as failed. */
     void onHolderNotReached(Status status) {
         first.onNoResponse(String.valueOf(status.getDescription()));
@@ -172,7 +164,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
                         .reduce((earlier, later) -> later));
     }
 
-    private void respond(LenientCall call, int status, boolean fromParticipant, Metadata trailers) {
+    private void respond(NetworkAttempt call, int status, boolean fromParticipant, Metadata trailers) {
         try {
             call.onResponse(status, fromParticipant, name -> GrpcMapping.values(trailers, name));
         } catch (BranchRefusedException e) {
@@ -180,14 +172,9 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         }
     }
 
-    /** Returns whether a replaced status has arrived together with its votes. */
-    static boolean hasVotes(@Nullable Metadata trailers) {
-        return trailers != null && GrpcMapping.value(trailers, UnverifiedRoute.HEADER) != null;
-    }
-
     private final class AttemptTracer extends ClientStreamTracer {
         private final boolean transparentRetry;
-        private LenientCall call = first;
+        private NetworkAttempt call = first;
         private volatile boolean ended;
 
         private volatile @Nullable Metadata original;
@@ -205,7 +192,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
         @Override
         public void streamCreated(Attributes transport, Metadata headers) {
-            GrpcMapping.replace(headers, open(this, transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)));
+            GrpcMapping.replace(headers, open(this));
         }
 
         @Override
@@ -216,7 +203,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status result) {
-            status = GrpcMapping.isUnverified(result) && hasVotes(trailers) ? Status.OK : result;
+            status = result;
             ended = true;
         }
     }

@@ -61,7 +61,7 @@ public final class GrpcClientAdapter {
         if (origin.isPresent()) {
             stream = new GrpcStreamingCall<>(origin.get(), address, method, copies, stream);
         }
-        return new GrpcStreamGuard<>(origin.orElse(null), calls, address, stream);
+        return new GrpcStreamGuard<>(origin.orElse(null), address, stream);
     }
 
     private static URI address(MethodDescriptor<?, ?> method, CallOptions options, Channel channel) {

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.adapter.grpc;
 import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.transaction.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -28,9 +27,6 @@ public final class GrpcMapping {
 
     /** Marks a call that is never started. The starter's interceptor sets its value, to show that a channel has it. */
     public static final CallOptions.Key<AtomicBoolean> PROBE = CallOptions.Key.create("concordat-probe");
-
-    /** Replaces {@code OK} on an {@link UnverifiedRoute}. */
-    public static final Status UNVERIFIED = Status.FAILED_PRECONDITION.withDescription(UnverifiedRoute.DESCRIPTION);
 
     /** Explains why a streaming call is rejected. */
     public static final String STREAMS_ARE_READ_ONLY = "streaming gRPC calls are read-only during a global transaction."
@@ -84,11 +80,6 @@ public final class GrpcMapping {
 
     private static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-    }
-
-    /** Returns whether this is {@link #UNVERIFIED}, or an intermediary's error that quotes it. */
-    public static boolean isUnverified(Status status) {
-        return !status.isOk() && String.valueOf(status.getDescription()).contains(UnverifiedRoute.DESCRIPTION);
     }
 
     /** Returns an HTTP method that is as safe as this one. */

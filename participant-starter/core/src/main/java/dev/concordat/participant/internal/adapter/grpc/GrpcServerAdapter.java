@@ -8,19 +8,16 @@ import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.incoming.RefusalLog;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -118,10 +115,7 @@ public final class GrpcServerAdapter {
             throw new CallRejectedException(heldElsewhere(holder.get()));
         }
         IncomingCall opened = incoming.open(header, parameters);
-        SocketAddress peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        if (UnverifiedRoute.isIndirect(value, UnverifiedRoute.parameter(peer))) {
-            opened.markRouteUnverified();
-        }
+
         if (call.getMethodDescriptor().isSafe()) {
             opened.markSafe();
         }

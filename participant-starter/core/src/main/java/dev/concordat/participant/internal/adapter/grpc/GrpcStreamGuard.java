@@ -9,8 +9,6 @@ import dev.concordat.participant.internal.transaction.outgoing.CallOrigin;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
 import java.net.URI;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,30 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class GrpcStreamGuard<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final @Nullable CallOrigin origin;
-    private final CallOpener calls;
+
     private final URI address;
 
-    /** Null until the response headers arrive. */
-    private volatile @Nullable Boolean fromParticipant;
-
-    GrpcStreamGuard(@Nullable CallOrigin origin, CallOpener calls, URI address, ClientCall<Q, R> delegate) {
+    GrpcStreamGuard(@Nullable CallOrigin origin, URI address, ClientCall<Q, R> delegate) {
         super(delegate);
         this.origin = origin;
-        this.calls = calls;
-        this.address = address;
-    }
 
-    @Override
-    public void start(Listener<R> listener, Metadata headers) {
-        super.start(
-                new SimpleForwardingClientCallListener<>(listener) {
-                    @Override
-                    public void onHeaders(Metadata received) {
-                        fromParticipant = GrpcMapping.hasMarker(received);
-                        super.onHeaders(received);
-                    }
-                },
-                headers);
+        this.address = address;
     }
 
     /** A blocking stub calls this on the thread that reads a message. */
@@ -57,13 +39,13 @@ final class GrpcStreamGuard<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     @Override
     public void sendMessage(Q message) {
-        otherScope().ifPresent(this::checkSend);
+        otherScope().ifPresent(this::rejectSend);
         super.sendMessage(message);
     }
 
     @Override
     public void halfClose() {
-        otherScope().ifPresent(this::checkSend);
+        otherScope().ifPresent(this::rejectSend);
         super.halfClose();
     }
 
@@ -80,15 +62,12 @@ final class GrpcStreamGuard<Q, R> extends SimpleForwardingClientCall<Q, R> {
         }
     }
 
-    private void checkSend(BranchScope scope) {
+    private void rejectSend(BranchScope scope) {
         rejectConsistentRead(scope);
-        Boolean marked = fromParticipant;
-        if (calls.isStrict() || (marked == null ? calls.servers().hasParticipated(address) : marked)) {
-            String detail = "the stream " + CallTarget.of(address) + " was opened outside this global transaction, so"
-                    + " its writes could not be rolled back. Write with unary calls, open a stream that only reads in"
-                    + " the transaction, or give up atomicity by sending in " + OptOut.METHOD;
-            throw CallOpener.reject(scope, AbortCode.STREAMING_CALL, detail);
-        }
-        calls.servers().warnStreamOpenedOutside(address);
+
+        String detail = "the stream " + CallTarget.of(address) + " was opened outside this global transaction, so"
+                + " its writes could not be rolled back. Write with unary calls, open a stream that only reads in"
+                + " the transaction, or give up atomicity by sending in " + OptOut.METHOD;
+        throw CallOpener.reject(scope, AbortCode.STREAMING_CALL, detail);
     }
 }

@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CallOrigin;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
-import dev.concordat.participant.internal.transaction.outgoing.LenientCall;
+import dev.concordat.participant.internal.transaction.outgoing.NetworkAttempt;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
@@ -43,12 +43,12 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     @Override
     public void start(Listener<R> listener, Metadata headers) {
-        LenientCall call = origin.openReadOnly(
+        NetworkAttempt call = origin.openReadOnly(
                         GrpcMapping.httpMethod(method),
                         address,
                         new AbortCause(AbortCode.STREAMING_CALL, GrpcMapping.STREAMS_ARE_READ_ONLY))
                 .orElseThrow();
-        Map<String, String> marker = call.headers(null);
+        Map<String, String> marker = call.headers();
         copies.setOwn(marker);
         GrpcMapping.replace(headers, marker);
         super.start(
@@ -100,12 +100,9 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
         origin.run(callback);
     }
 
-    /** Fails in strict mode if the server ignores the read-only marker. */
-    private Status checkParticipant(LenientCall call, Metadata headers) {
-        if (!call.calls().isStrict()
-                || call.calls().acceptsStubs()
-                || call.onWrite() == null
-                || GrpcMapping.hasMarker(headers)) {
+    /** Fails if the server ignores the read-only marker. */
+    private Status checkParticipant(NetworkAttempt call, Metadata headers) {
+        if (call.calls().acceptsStubs() || call.onWrite() == null || GrpcMapping.hasMarker(headers)) {
             return Status.OK;
         }
         return GrpcMapping.aborted(CallOpener.reject(
@@ -116,14 +113,14 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
     }
 
     /** Checks the snapshot before the first message, because the application may not read the stream to its end. */
-    private static void requireSnapshot(LenientCall call, Metadata headers) {
+    private static void requireSnapshot(NetworkAttempt call, Metadata headers) {
         Status result = result(call, Status.OK, headers);
         if (!result.isOk()) {
             throw result.asRuntimeException();
         }
     }
 
-    private static Status result(LenientCall call, Status status, Metadata trailers) {
+    private static Status result(NetworkAttempt call, Status status, Metadata trailers) {
         try {
             call.onResponse(GrpcMapping.httpStatus(status), false, name -> GrpcMapping.values(trailers, name));
             return status;

@@ -41,7 +41,7 @@ final class GrpcStubResult<R> extends SimpleForwardingClientCallListener<R> {
     /** Adds an attempt whose response is recorded. The stub may have failed already, as at an interceptor's timeout. */
     void add(OutgoingCall attempt, URI address) {
         whole.add(attempt);
-        whole.checkRepeat(attempt, "POST", address, () -> "");
+        whole.checkRepeat(attempt, "POST", address);
         String problem = failure;
         if (problem != null) {
             whole.discard(problem);

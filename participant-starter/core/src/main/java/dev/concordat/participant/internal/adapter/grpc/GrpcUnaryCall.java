@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.adapter.grpc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.outgoing.CallOrigin;
 import dev.concordat.participant.internal.transaction.outgoing.HolderSearch;
-import dev.concordat.participant.internal.transaction.outgoing.LenientCall;
+import dev.concordat.participant.internal.transaction.outgoing.NetworkAttempt;
 import io.grpc.Attributes;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -61,10 +61,10 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    private void send(Listener<R> listener, Metadata headers, LenientCall first) {
+    private void send(Listener<R> listener, Metadata headers, NetworkAttempt first) {
         GrpcAttempts attempts = new GrpcAttempts(first, this::open);
         Metadata sent = GrpcMapping.copy(headers);
-        GrpcMapping.replace(sent, first.headers(null));
+        GrpcMapping.replace(sent, first.headers());
         try {
             ClientCall<Q, R> call = channel.apply(attempts);
             current = call;
@@ -75,7 +75,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    private LenientCall open() {
+    private NetworkAttempt open() {
         return origin.open(method, address, null, null).orElseThrow();
     }
 
@@ -170,17 +170,14 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
                     && !canceled
                     && !origin.scope().timeLeft().isZero()
                     && search.onMiss(GrpcMapping.value(trailers, GrpcMapping.INSTANCE));
-            Optional<LenientCall> unused = again ? attempts.closeUnused() : Optional.empty();
+            Optional<NetworkAttempt> unused = again ? attempts.closeUnused() : Optional.empty();
             if (unused.isPresent()) {
                 sendAgain(unused::orElseThrow);
                 return;
             }
-            Status status = result(received, trailers);
+            Status status = result(received);
             Optional.ofNullable(requestMessage).ifPresent(attempts::setMessage);
-            Optional<BranchRefusedException> refusal = attempts.close(status, fromParticipant, trailers)
-                    .or(() -> Optional.of(status)
-                            .filter(GrpcMapping::isUnverified)
-                            .map(any -> attempts.onVotesRemoved()));
+            Optional<BranchRefusedException> refusal = attempts.close(status, fromParticipant, trailers);
             stub.ifPresent(result -> attempts.forEach(attempt -> result.add(attempt, address)));
             if (refusal.isPresent()) {
                 fail(refusal.get(), trailers);
@@ -195,9 +192,8 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
         }
 
         /** Returns the status that the application will see. A stub reports a success without exactly one message as an error. */
-        private Status result(Status received, Metadata trailers) {
-            boolean restored = GrpcMapping.isUnverified(received) && GrpcAttempts.hasVotes(trailers) && fromParticipant;
-            if (!received.isOk() && !restored) {
+        private Status result(Status received) {
+            if (!received.isOk()) {
                 return received;
             }
             if (canceled) {
@@ -208,7 +204,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
                     : Status.INTERNAL.withDescription("a unary call received " + messages + " responses");
         }
 
-        private void sendAgain(Supplier<LenientCall> branch) {
+        private void sendAgain(Supplier<NetworkAttempt> branch) {
             sequence.execute(context.wrap(() -> {
                 try {
                     send(listener, requestHeaders, branch.get());

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.adapter.httpcomponents;
 
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
 import java.util.List;
 import java.util.function.Supplier;
@@ -11,21 +10,20 @@ import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Adds propagation to the beans of Apache's classic and asynchronous clients in strict mode. */
+/** Adds propagation to the beans of Apache's classic and asynchronous clients. */
 public final class HttpComponentsBeanPostProcessor implements BeanPostProcessor {
 
-    private final StrictMode mode;
     private final Supplier<HttpComponentsPropagation> propagation;
 
-    public HttpComponentsBeanPostProcessor(StrictMode mode, Supplier<HttpComponentsPropagation> propagation) {
-        this.mode = mode;
+    public HttpComponentsBeanPostProcessor(Supplier<HttpComponentsPropagation> propagation) {
+
         this.propagation = propagation;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         boolean async = bean instanceof HttpAsyncClient;
-        if (!mode.strict() || !(async || bean instanceof HttpClient) || !isApaches(bean)) {
+        if (!(async || bean instanceof HttpClient) || !isApaches(bean)) {
             return bean;
         }
         List<Object> handlers = ExecChains.handlersOf(bean);
@@ -62,7 +60,7 @@ public final class HttpComponentsBeanPostProcessor implements BeanPostProcessor 
     private static void insert(String name, List<Object> handlers, List<Object> added) {
         int protocol = indexOf(handlers, "ProtocolExec");
         if (protocol < 0 || added.size() != 3) {
-            throw new IllegalStateException("concordat.strict=true rejects the bean '" + name + "', because its calls"
+            throw new IllegalStateException("The bean '" + name + "' is rejected, because its calls"
                     + " cannot carry a global transaction. Build it with HttpComponentsPropagation.addTo(...)");
         }
         int cache = indexOf(handlers, "CachingExec");

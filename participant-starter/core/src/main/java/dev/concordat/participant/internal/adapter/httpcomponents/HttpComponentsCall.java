@@ -56,9 +56,9 @@ final class HttpComponentsCall {
         context.setAttribute(ATTRIBUTE, this);
     }
 
-    /** In strict mode, inspects the application's thread now, because an asynchronous client continues on its own. */
+    /** Inspects the application's thread now, because an asynchronous client continues on its own. */
     void checkThread(HttpRequest request) {
-        if (scope == null && calls.isStrict()) {
+        if (scope == null) {
             reading = calls.scopeOfContextlessRead(request.getMethod(), () -> address(request))
                     .orElse(null);
             if (reading == null) {
@@ -120,8 +120,7 @@ final class HttpComponentsCall {
         call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
                 .map(NameValuePair::getValue)
                 .toList());
-        // The body is not compared, because an entity may be readable only once.
-        whole.checkRepeat(call, request.getMethod(), address(request), () -> "");
+        whole.checkRepeat(call, request.getMethod(), address(request));
     }
 
     void onNoResponse(OutgoingCall call, HttpRequest request, Throwable failure) {

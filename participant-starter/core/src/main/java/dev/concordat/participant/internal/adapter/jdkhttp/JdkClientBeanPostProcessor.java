@@ -1,28 +1,24 @@
 package dev.concordat.participant.internal.adapter.jdkhttp;
 
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagatingHttpClient;
 import java.net.http.HttpClient;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Adds propagation to JDK {@code HttpClient} beans in strict mode. Mocks, proxies and decorators are left unchanged. */
+/** Adds propagation to JDK {@code HttpClient} beans. Mocks, proxies and decorators are left unchanged. */
 public final class JdkClientBeanPostProcessor implements BeanPostProcessor {
 
-    private final StrictMode mode;
     private final Supplier<OutgoingCalls> calls;
 
-    public JdkClientBeanPostProcessor(StrictMode mode, Supplier<OutgoingCalls> calls) {
-        this.mode = mode;
+    public JdkClientBeanPostProcessor(Supplier<OutgoingCalls> calls) {
+
         this.calls = calls;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return mode.strict()
-                        && bean instanceof HttpClient client
-                        && bean.getClass().getName().startsWith("jdk.")
+        return bean instanceof HttpClient client && bean.getClass().getName().startsWith("jdk.")
                 ? new PropagatingHttpClient(client, calls.get())
                 : bean;
     }

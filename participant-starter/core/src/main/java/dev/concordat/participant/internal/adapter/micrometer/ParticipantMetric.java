@@ -109,7 +109,7 @@ public enum ParticipantMetric implements MeterDocumentation {
     CONTEXTLESS_WORK(
             "concordat.contextless.work",
             Meter.Type.COUNTER,
-            "Writes and calls of tasks without a transaction context: rejected in strict mode, and otherwise counted while a global transaction is open",
+            "Writes and calls of tasks without a transaction context: those that were rejected, or with concordat.threads.contextless-work=warn those that ran while a global transaction was open",
             null),
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",

@@ -83,13 +83,12 @@ public final class OkHttpAdapter {
 
     /** Checks a call of a client whose event listener was replaced, so that the order could not be restored. */
     private void checkInterceptorOrder(Call call, BranchScope scope) {
-        if (calls.isStrict()
-                && misorderedClient(call).isPresent()
+        if (misorderedClient(call).isPresent()
                 && calls.isListed(call.request().url().uri())) {
             throw CallOpener.reject(
                     scope,
                     AbortCode.LOST_CALL,
-                    "concordat.strict=true rejects the call, because an interceptor runs before the starter's, which"
+                    "the call is rejected, because an interceptor runs before the starter's, which"
                             + " cannot detect its failures. Call OkHttpPropagation.addTo(builder) last");
         }
     }
@@ -116,7 +115,7 @@ public final class OkHttpAdapter {
                 .orElseGet(() -> seenAtStart && task.isPresent() ? BranchScope.bindNone() : () -> {});
         boolean keepBound = task.isPresent();
         try {
-            rejectWebSocketIfStrict(chain.request());
+            rejectWebSocket(chain.request());
             if (task.isPresent()
                     && call.isPresent()
                     && call.get().origin().needsBranch(chain.request().url().uri())) {
@@ -151,11 +150,10 @@ public final class OkHttpAdapter {
     private void checkUnknownOrigin(Request request) throws IOException {
         // OkHttp renames the thread of any executor while it runs an enqueued call.
         boolean enqueued = Thread.currentThread().getName().startsWith("OkHttp ");
-        if (calls.isStrict()
-                && enqueued
+        if (enqueued
                 && !ThreadBinding.hasContext()
                 && calls.isListed(request.url().uri())) {
-            throw new IOException("concordat.strict=true rejects the call to "
+            throw new IOException("Rejected the call to "
                     + CallTarget.of(request.url().uri())
                     + ", because the client's event listener was replaced, so it cannot carry a global transaction."
                     + " Call OkHttpPropagation.addTo(builder) after setting the listener");
@@ -163,11 +161,10 @@ public final class OkHttpAdapter {
     }
 
     /** OkHttp has no hook for a WebSocket's messages, so any transaction could send one unnoticed. */
-    private void rejectWebSocketIfStrict(Request request) throws IOException {
-        if (calls.isStrict()
-                && "websocket".equalsIgnoreCase(request.header("Upgrade"))
+    private void rejectWebSocket(Request request) throws IOException {
+        if ("websocket".equalsIgnoreCase(request.header("Upgrade"))
                 && calls.isListed(request.url().uri())) {
-            throw new IOException("concordat.strict=true rejects the WebSocket "
+            throw new IOException("Rejected the WebSocket "
                     + CallTarget.of(request.url().uri())
                     + ", because its messages cannot carry a global transaction. Give up atomicity for them by adding"
                     + " its URL to concordat.propagation.excluded-hosts");

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.adapter.okhttp;
 
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.propagation.OkHttpPropagation;
 import java.util.function.Supplier;
 import okhttp3.OkHttpClient;
@@ -9,14 +8,13 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 
-/** Adds propagation to {@code OkHttpClient} beans and their builders. Proxies and mocks are left unchanged, and so is a subclass, which strict mode rejects. */
+/** Adds propagation to {@code OkHttpClient} beans and their builders. Proxies and mocks are left unchanged, and a subclass is rejected. */
 public final class OkHttpBeanPostProcessor implements BeanPostProcessor, PriorityOrdered {
 
-    private final StrictMode mode;
     private final Supplier<OkHttpPropagation> propagation;
 
-    public OkHttpBeanPostProcessor(StrictMode mode, Supplier<OkHttpPropagation> propagation) {
-        this.mode = mode;
+    public OkHttpBeanPostProcessor(Supplier<OkHttpPropagation> propagation) {
+
         this.propagation = propagation;
     }
 
@@ -25,8 +23,8 @@ public final class OkHttpBeanPostProcessor implements BeanPostProcessor, Priorit
         if (bean instanceof OkHttpClient.Builder builder && isPlain(builder.build())) {
             return propagation.get().addTo(builder);
         }
-        if (mode.strict() && bean instanceof OkHttpClient && isOwnSubclass(bean)) {
-            throw new IllegalStateException("concordat.strict=true rejects the bean '" + name + "', because a subclass"
+        if (bean instanceof OkHttpClient && isOwnSubclass(bean)) {
+            throw new IllegalStateException("The bean '" + name + "' is rejected, because a subclass"
                     + " of OkHttpClient cannot carry a global transaction. Declare a plain OkHttpClient");
         }
         return bean instanceof OkHttpClient client && isPlain(client)

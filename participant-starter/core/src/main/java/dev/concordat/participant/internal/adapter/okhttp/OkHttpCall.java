@@ -8,19 +8,16 @@ import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CallOrigin;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
 import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
-import dev.concordat.participant.internal.transaction.outgoing.LenientCall;
+import dev.concordat.participant.internal.transaction.outgoing.NetworkAttempt;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
 import dev.concordat.participant.internal.transaction.outgoing.Retries;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
-import okhttp3.Connection;
 import okhttp3.Interceptor;
 import okhttp3.Request;
-import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
 import okio.Buffer;
@@ -33,7 +30,7 @@ final class OkHttpCall {
     private final CallOpener calls;
     private final CallOrigin origin;
     private final ApplicationCall whole = new ApplicationCall();
-    private final Retries<LenientCall> retries = new Retries<>();
+    private final Retries<NetworkAttempt> retries = new Retries<>();
 
     OkHttpCall(CallOpener calls, CallOrigin origin) {
         this.calls = calls;
@@ -90,13 +87,11 @@ final class OkHttpCall {
     }
 
     private void onUnknownConverter() {
-        if (calls.isStrict()) {
-            throw CallOpener.reject(
-                    origin.scope(),
-                    AbortCode.LOST_CALL,
-                    "concordat.strict=true rejects writes through this version of Retrofit, because a failure of its"
-                            + " converter cannot be detected. Use Retrofit 3");
-        }
+        throw CallOpener.reject(
+                origin.scope(),
+                AbortCode.LOST_CALL,
+                "writes through this version of Retrofit are rejected, because a failure of its"
+                        + " converter cannot be detected. Use Retrofit 3");
     }
 
     private static Response watchBody(Response response, ApplicationCall call) {
@@ -119,7 +114,7 @@ final class OkHttpCall {
     Response exchange(Interceptor.Chain chain) throws IOException {
         Request request = chain.request();
         URI address = request.url().uri();
-        Optional<LenientCall> opened = retries.next(
+        Optional<NetworkAttempt> opened = retries.next(
                 address,
                 () -> origin.open(
                         request.method(),
@@ -129,13 +124,11 @@ final class OkHttpCall {
         if (opened.isEmpty()) {
             return chain.proceed(withoutCopies(CopiedHeaders.of(calls, origin.scope()), request));
         }
-        LenientCall call = opened.get();
+        NetworkAttempt call = opened.get();
         whole.add(call.call());
         Request.Builder sent = request.newBuilder();
         OutgoingCall.REQUEST_HEADERS.forEach(sent::removeHeader);
-        Connection connection = chain.connection();
-        call.headers(connection == null ? null : connection.socket().getLocalSocketAddress())
-                .forEach(sent::header);
+        call.headers().forEach(sent::header);
         Response response;
         try {
             response = chain.proceed(sent.build());
@@ -147,8 +140,8 @@ final class OkHttpCall {
             // An interceptor may catch a failure of this body and repeat the request.
             ApplicationCall attempt = new ApplicationCall();
             attempt.add(call.call());
-            Response recorded = record(call, restoreStatus(call, response));
-            whole.checkRepeat(call.call(), request.method(), address, () -> content(request));
+            Response recorded = record(call, response);
+            whole.checkRepeat(call.call(), request.method(), address);
             return watchBody(recorded, attempt);
         } catch (RuntimeException e) {
             response.close();
@@ -167,35 +160,7 @@ final class OkHttpCall {
                 .orElse(request);
     }
 
-    /** Returns the bytes of the request's body, or the body itself if it cannot be written again. */
-    private static Object content(Request request) {
-        RequestBody body = request.body();
-        if (body != null && body.isOneShot()) {
-            return body;
-        }
-        Buffer content = new Buffer();
-        try {
-            if (body != null) {
-                body.writeTo(content);
-            }
-            return content;
-        } catch (IOException notRepeatable) {
-            return request;
-        }
-    }
-
-    private static Response restoreStatus(LenientCall call, Response response) {
-        if (response.code() != UnverifiedRoute.STATUS || !call.checksRoute()) {
-            return response;
-        }
-        String status = response.header(UnverifiedRoute.HEADER);
-        if (status == null || !status.matches("[23][0-9][0-9]")) {
-            throw call.onVotesRemoved();
-        }
-        return response.newBuilder().code(Integer.parseInt(status)).build();
-    }
-
-    private Response record(LenientCall call, Response response) {
+    private Response record(NetworkAttempt call, Response response) {
         retries.onResponse(response.code());
         call.onResponse(
                 response.code(), ParticipantMarker.isIn(response.headers(ParticipantMarker.NAME)), response::headers);

@@ -10,7 +10,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Strict mode's hooks in pipelines outside a transaction. They propagate to Reactor's threads that the subscribing task has no
+ * The hooks in pipelines outside a transaction. They propagate to Reactor's threads that the subscribing task has no
  * transaction context, and see a transaction that subscribes later.
  */
 public final class ContextlessPipelines implements BeanFactoryPostProcessor, DisposableBean {

@@ -45,15 +45,8 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
         this.unobserved = unobserved;
     }
 
-    /** Lets the subscription outlive the decision. */
-    void makeOptional() {
-        if (task != null) {
-            task.makeOptional();
-        }
-    }
-
     /** Stops the decision's wait. */
-    void end() {
+    private void end() {
         if (task != null) {
             task.drop();
         }

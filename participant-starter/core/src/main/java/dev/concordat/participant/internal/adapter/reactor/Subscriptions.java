@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.adapter.reactor;
 import dev.concordat.participant.internal.detection.ReactorCaller;
 import dev.concordat.participant.internal.detection.ReactorCaller.Kind;
 import dev.concordat.participant.internal.support.OptOut;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.BranchScope.Binding;
@@ -42,8 +41,8 @@ final class Subscriptions {
 
     private Subscriptions() {}
 
-    /** Called on the subscribing thread; {@code strict} applies if that thread has no scope. */
-    static ScopedSubscriber decorate(Publisher<?> source, CoreSubscriber<? super Object> target, boolean strict) {
+    /** Called on the subscribing thread. */
+    static ScopedSubscriber decorate(Publisher<?> source, CoreSubscriber<? super Object> target) {
         Context context = target.currentContext();
         if (context.getOrDefault(BranchScope.CONTEXT_KEY, null) instanceof BranchScope scope) {
             // If this operator drops the scope from the context, the next one must still find it on the thread.
@@ -55,14 +54,14 @@ final class Subscriptions {
             return new ScopedSubscriber(target, context, NO_SCOPE, NO_SCOPE);
         }
         BranchScope scope = BranchScope.current().orElse(null);
-        return scope == null ? withoutScope(target, strict) : inScope(target, scope);
+        return scope == null ? withoutScope(target) : inScope(target, scope);
     }
 
-    private static ScopedSubscriber withoutScope(CoreSubscriber<? super Object> target, boolean strict) {
+    private static ScopedSubscriber withoutScope(CoreSubscriber<? super Object> target) {
         Context context = target.currentContext().put(ThreadBinding.OUTSIDE_KEY, ThreadBinding.isOutside());
-        boolean lost = strict && Handover.lacksContext(true);
+        boolean lost = Handover.lacksContext(true);
         // Any transaction may add a stage to a future, which Reactor's thread then runs.
-        boolean future = strict && target instanceof CompletableFuture;
+        boolean future = target instanceof CompletableFuture;
         if (!(lost || future) || ReactorCaller.find(HOOKS).kind() != Kind.APPLICATION) {
             return new ScopedSubscriber(target, context, NO_SCOPE, NO_SCOPE);
         }
@@ -90,16 +89,10 @@ final class Subscriptions {
         if (application && !caller.waits()) {
             scope.tasks().markBackgroundPipeline();
         }
-        // Only strict mode waits for subscribe(), because released programs have endless subscriptions.
-        if (caller.waits() || (application && policy.strict())) {
+        if (caller.waits() || application) {
             joined.track(!caller.waits() && !hasErrorCallback(target));
         }
-        if (!policy.strict() && !scope.rules().requiresTaskResults() && target instanceof CompletableFuture<?> future) {
-            // The caller may stop waiting with get(timeout), which sends no signal.
-            joined.makeOptional();
-            // A timeout completes the future without canceling its subscription.
-            var unused = future.whenComplete((value, failure) -> joined.end());
-        }
+
         return joined;
     }
 
@@ -107,8 +100,7 @@ final class Subscriptions {
         return caller.waits()
                 || switch (caller.kind()) {
                     case PIPELINE -> true;
-                    case APPLICATION -> policy.joinsSubscriptions();
-                    case FRAMEWORK -> policy.joinsSubscriptions() && policy.strict();
+                    case APPLICATION, FRAMEWORK -> policy.joinsSubscriptions();
                     case INFRASTRUCTURE -> false;
                 };
     }
@@ -134,9 +126,7 @@ final class Subscriptions {
 
     /** Binds the scope so that it stays on the thread when Reactor restores a context without it. */
     private static Binding pin(BranchScope scope) {
-        if (scope.tasks().hasReleasedPipelines()) {
-            return restore(null);
-        }
+
         return BranchScope.current().filter(scope::equals).isPresent()
                 ? ThreadBinding.pushAgain(scope)
                 : CapturedContext.beginTaskIn(scope, Delivery.NONE);
@@ -161,8 +151,8 @@ final class Subscriptions {
         if (WARNED.tryAcquire(site)) {
             LOG.warn(
                     "A global transaction calls subscribe() and does not wait, so the pipeline's work on other threads is"
-                            + " independent and not atomic. Call block(), set " + Recommended.STRICT
-                            + ", or subscribe in "
+                            + " independent and not atomic. Call block(), remove spring.reactor.context-propagation=limited,"
+                            + " or subscribe in "
                             + OptOut.METHOD + ", at={}",
                     site);
         }

@@ -37,35 +37,34 @@ final class WatchedOperators {
     }
 
     private static Publisher<Object> decorate(Publisher<Object> source, boolean inScope) {
-        BranchScope scope = BranchScope.current().orElse(null);
-        if ((scope != null) != inScope || source instanceof WatchedMono || source instanceof WatchedFlux) {
+        if (BranchScope.current().isPresent() != inScope
+                || source instanceof WatchedMono
+                || source instanceof WatchedFlux) {
             return source;
         }
-        boolean strict = scope == null || scope.policy().strict();
+
         if (source instanceof ConnectableFlux || source instanceof ParallelFlux) {
             return Operators.<Object, Object>liftPublisher(
-                            (operator, subscriber) -> Subscriptions.decorate(source, subscriber, strict))
+                            (operator, subscriber) -> Subscriptions.decorate(source, subscriber))
                     .apply(source);
         }
         if (source instanceof Mono<Object> mono) {
-            return new WatchedMono(mono, strict);
+            return new WatchedMono(mono);
         }
-        return source instanceof Flux<Object> flux ? new WatchedFlux(flux, strict) : source;
+        return source instanceof Flux<Object> flux ? new WatchedFlux(flux) : source;
     }
 
     private static final class WatchedMono extends Mono<Object> implements Scannable {
 
         private final Mono<Object> source;
-        private final boolean strict;
 
-        WatchedMono(Mono<Object> source, boolean strict) {
+        WatchedMono(Mono<Object> source) {
             this.source = source;
-            this.strict = strict;
         }
 
         @Override
         public void subscribe(CoreSubscriber<? super Object> subscriber) {
-            Subscriptions.decorate(source, subscriber, strict).subscribeTo(source);
+            Subscriptions.decorate(source, subscriber).subscribeTo(source);
         }
 
         @Override
@@ -78,16 +77,14 @@ final class WatchedOperators {
     private static final class WatchedFlux extends Flux<Object> implements Scannable {
 
         private final Flux<Object> source;
-        private final boolean strict;
 
-        WatchedFlux(Flux<Object> source, boolean strict) {
+        WatchedFlux(Flux<Object> source) {
             this.source = source;
-            this.strict = strict;
         }
 
         @Override
         public void subscribe(CoreSubscriber<? super Object> subscriber) {
-            Subscriptions.decorate(source, subscriber, strict).subscribeTo(source);
+            Subscriptions.decorate(source, subscriber).subscribeTo(source);
         }
 
         @Override

@@ -22,7 +22,7 @@ final class DirectSendWarning implements MethodInterceptor {
     private final String bean;
     private final boolean outboxEnabled;
 
-    /** Strict mode rejects the send only if the outbox is enabled for RocketMQ. */
+    /** The send is rejected only if the outbox is enabled for RocketMQ. */
     DirectSendWarning(String bean, boolean outboxEnabled) {
         this.bean = bean;
         this.outboxEnabled = outboxEnabled;
@@ -35,11 +35,11 @@ final class DirectSendWarning implements MethodInterceptor {
     }
 
     private void warn(BranchScope scope) {
-        if (outboxEnabled && scope.policy().strict()) {
+        if (outboxEnabled) {
             throw Guards.refuse(
                     scope.transaction(),
-                    "concordat.strict=true rejects a send by the RocketMQ producer '" + bean
-                            + "', because it would bypass the outbox. Send through a RocketMQTemplate bean, or give up"
+                    "a send by the RocketMQ producer '" + bean
+                            + "' is rejected, because it would bypass the outbox. Send through a RocketMQTemplate bean, or give up"
                             + " atomicity by sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
         }
         String caller = SITES.find();
@@ -50,7 +50,7 @@ final class DirectSendWarning implements MethodInterceptor {
                             + Recommended.forFlag("concordat.outbox.rocketmq")
                             + ", or give up atomicity by sending in another bean's method with"
                             + " @GlobalTransactional(propagation = NOT_SUPPORTED)."
-                            + " With that dependency and configuration, strict mode rejects a direct send,"
+                            + " With that dependency and configuration, a direct send is rejected,"
                             + " bean={}, caller={}",
                     bean,
                     caller);

@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
 import dev.concordat.participant.internal.transaction.incoming.StatusCheck;
 import dev.concordat.participant.internal.transaction.incoming.TicketCall;
 import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
@@ -26,7 +25,6 @@ import jakarta.servlet.FilterChain;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -176,9 +174,7 @@ public final class BranchContextFilter implements Filter {
                 && arrival.isServedDuringShutdown(calls.holderLocator().isHeldLocally(header.transaction()))) {
             ServedDuringShutdown.mark(call.scope());
         }
-        if (isOnUnverifiedRoute(request)) {
-            call.markRouteUnverified();
-        }
+
         if (ticket != null || Signatures.isSigned(request.getHeader(TransactionHeader.NAME))) {
             call.markSignedFor(request.getServerName());
         }
@@ -189,18 +185,6 @@ public final class BranchContextFilter implements Filter {
             call.markSafe();
         }
         return new BranchesRequest(request, new BranchesResponse(response, call, gate));
-    }
-
-    /** Uses the container's request, because a wrapper may report the address of a proxy's client. */
-    static boolean isOnUnverifiedRoute(HttpServletRequest request) {
-        ServletRequest original = containerRequest(request);
-        return UnverifiedRoute.isIndirect(
-                String.valueOf(request.getHeader(TransactionHeader.NAME)),
-                UnverifiedRoute.parameter(original.getRemoteAddr(), original.getRemotePort()));
-    }
-
-    static ServletRequest containerRequest(ServletRequest request) {
-        return request instanceof ServletRequestWrapper wrapper ? containerRequest(wrapper.getRequest()) : request;
     }
 
     /**

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
@@ -133,26 +132,14 @@ final class BranchesResponse extends HttpServletResponseWrapper {
                 writeHeader(true, status, problem);
                 return;
             }
-            if (!replaceIfRefused(status, location) && writeHeader(false, status, problem)) {
-                complete(pending);
+            if (!replaceIfRefused(status, location) && writeHeader(false, status, problem) && pending != null) {
+                buffer.declareCharset();
+                buffer.discard();
+                pending.send().run();
             }
             buffer.send();
         } finally {
             buffer.discard();
-        }
-    }
-
-    /** Runs the deferred send, unless its status must stay replaced. A replaced status needs the length of the real body. */
-    private void complete(@Nullable DeferredSend pending) throws IOException {
-        boolean replaced = getStatus() == UnverifiedRoute.STATUS;
-        if (pending != null || (replaced && buffer.isEmpty())) {
-            buffer.declareCharset();
-            buffer.discard();
-        }
-        if (pending != null && !replaced) {
-            pending.send().run();
-        } else if (pending != null && pending.location() != null) {
-            buffer.setHeader(HttpHeaders.LOCATION, pending.location());
         }
     }
 
@@ -178,9 +165,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             return;
         }
         fields.forEach(buffer::setHeader);
-        if (fields.containsKey(UnverifiedRoute.HEADER)) {
-            buffer.setStatus(UnverifiedRoute.STATUS);
-        }
+
         if (!ParticipantMarker.isIn(getHeaders(ParticipantMarker.NAME))) {
             buffer.addHeader(ParticipantMarker.NAME, ParticipantMarker.VALUE);
         }

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
 import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -89,11 +91,15 @@ record ForwardedBody(InputStream content, long length) {
                         Objects.requireNonNullElse(request.getQueryString(), "").split("&"))
                 .map(pair -> URLDecoder.decode(pair.split("=", 2)[0], StandardCharsets.UTF_8))
                 .toList();
-        return BranchContextFilter.containerRequest(request).getParameterMap().entrySet().stream()
+        return containerRequest(request).getParameterMap().entrySet().stream()
                 .flatMap(parameter -> Stream.of(parameter.getValue())
                         .skip(Collections.frequency(inQuery, parameter.getKey()))
                         .map(value -> URLEncoder.encode(parameter.getKey(), charset) + "="
                                 + URLEncoder.encode(value, charset)))
                 .collect(Collectors.joining("&"));
+    }
+
+    private static ServletRequest containerRequest(ServletRequest request) {
+        return request instanceof ServletRequestWrapper wrapper ? containerRequest(wrapper.getRequest()) : request;
     }
 }

@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -80,8 +79,7 @@ final class RequestForwarder {
         } else {
             Context context = new Context(
                     TransactionHeader.NAME,
-                    parameters.format(header.passedOn(instance, header.timeLeft()))
-                            + (BranchContextFilter.isOnUnverifiedRoute(request) ? UnverifiedRoute.INDIRECT : ""),
+                    parameters.format(header.passedOn(instance, header.timeLeft())),
                     header.timeLeft());
             if (!tryForward(request, response, context, holder.get(), base, gate)) {
                 if (listed.isPresent()

@@ -49,7 +49,7 @@ final class RestoredCalls {
         this.lenient = lenient;
     }
 
-    /** Opens a call. Strict mode does not reject one to an unlisted host, unless it is part of a consistent read. */
+    /** Opens a call. One to an unlisted host is not rejected, unless it is part of a consistent read. */
     Optional<OutgoingCall> open(@Nullable BranchScope scope, String method, URI address, @Nullable String header) {
         if (!calls.isUnlisted(address)) {
             return calls.open(scope, method, address, header);

@@ -14,7 +14,6 @@ import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -184,7 +183,7 @@ public final class SpringWebAdapter {
             throws IOException {
         whole.add(call);
         ClientHttpResponse response = exchange(call, call.header(), address, request, body, execution);
-        whole.checkRepeat(call, request.getMethod().name(), address, () -> ByteBuffer.wrap(body));
+        whole.checkRepeat(call, request.getMethod().name(), address);
         return response;
     }
 

@@ -163,7 +163,7 @@ public final class WebFluxAdapter {
                 .contextWrite(context -> call.isEnlisted() ? context.put(InnermostFilter.KEY, innermost) : context)
                 .doOnNext(response -> {
                     if (!inner.isUsed()) {
-                        whole.checkRepeat(call, request.method().name(), request.url(), request::body);
+                        whole.checkRepeat(call, request.method().name(), request.url());
                     }
                 })
                 .flatMap(response -> {
@@ -202,8 +202,7 @@ public final class WebFluxAdapter {
         String method = request.method().name();
         return inner.open(method, request.url(), request.headers().getFirst(TransactionHeader.NAME))
                 .map(call -> send(call, call.header(), whole, request, end)
-                        .doOnNext(response ->
-                                whole.checkRepeat(call, method, inner.addressForRepeats(request.url()), request::body)))
+                        .doOnNext(response -> whole.checkRepeat(call, method, inner.addressForRepeats(request.url()))))
                 .orElseGet(() -> end.exchange(withoutHeaders(request).build()));
     }
 

@@ -1,8 +1,5 @@
 package dev.concordat.participant.internal.feature.tcc;
 
-import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -28,16 +25,15 @@ public final class TccMethods {
     private static final Set<String> REQUEST_BOUND_SCOPES = Set.of("request", "session");
 
     private final ConfigurableListableBeanFactory beans;
-    private final StrictMode mode;
+
     private final HandlerResults results;
     private final Map<String, TccMethod> byName = new ConcurrentHashMap<>();
     private final Map<Class<?>, Map<Method, TccBranch>> declared = new ConcurrentHashMap<>();
     private volatile boolean started;
 
-    public TccMethods(ConfigurableListableBeanFactory beans, StrictMode mode, HandlerResults results) {
+    public TccMethods(ConfigurableListableBeanFactory beans, HandlerResults results) {
         this.results = results;
         this.beans = beans;
-        this.mode = mode;
     }
 
     /** Registers the TCC methods of a bean, and returns them by their most specific method. */
@@ -75,16 +71,9 @@ public final class TccMethods {
             throw method.invalid("is not in a bean that can be found after a restart", "Move it to a singleton bean.");
         }
         if (started && !byName.containsKey(method.name())) {
-            InvalidSettingException late = method.invalid(
+            throw method.invalid(
                     "was not found at startup, so after a restart its open branches wait for its next try",
                     "Let the bean's definition name its class, or add @Lazy(false).");
-            mode.warnOrFail(
-                    () -> LOG.warn(
-                            "A TCC bean is created late. " + Recommended.STRICT
-                                    + " rejects this, problem={}, remedy={}",
-                            late.getMessage(),
-                            late.remedy()),
-                    () -> late);
         }
         TccMethod other = byName.put(method.name(), method);
         if (other != null

@@ -81,7 +81,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             Supplier<@Nullable ParticipantComponents> components) {
         this.methods = methods;
         this.contextless = SingletonSupplier.of(
-                () -> context.getBeanProvider(ContextlessWork.class).getIfAvailable(ContextlessWork::lenient))::obtain;
+                        () -> context.getBeanProvider(ContextlessWork.class).getIfAvailable(ContextlessWork::rejecting))
+                ::obtain;
         // Spring finds the @Qualifier of a bean method only through the bean factory, not through its context.
         this.managers = new TccManagers(
                 context.getAutowireCapableBeanFactory() instanceof ListableBeanFactory factory ? factory : context);

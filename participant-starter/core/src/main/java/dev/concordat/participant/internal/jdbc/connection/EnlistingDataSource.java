@@ -216,7 +216,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
         return BranchScope.current().isPresent()
                 || outside.areRefused()
                 || ThreadBinding.strayThreadOrigin().isPresent()
-                || (outside.contextless().isStrict() && outside.contextless().isDetected());
+                || (outside.contextless().rejects() && outside.contextless().isDetected());
     }
 
     private Connection acquire(ConnectionSupplier pool, @Nullable DirectPool direct) throws SQLException {

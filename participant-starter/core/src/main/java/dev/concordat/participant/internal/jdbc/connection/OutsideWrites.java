@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.support.ExpiringCache;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -99,9 +98,9 @@ public final class OutsideWrites {
     }
 
     /** Called when the driver reports that a statement has written. See {@link ContextlessWork#wouldBeRejected} for the argument. */
-    void onWrite(BooleanSupplier strictModeRejects) {
+    void onWrite(BooleanSupplier contextlessTask) {
         if (applies(Mode.WARN)) {
-            warn(writeSite(), strictModeRejects);
+            warn(writeSite(), contextlessTask);
         }
     }
 
@@ -109,19 +108,19 @@ public final class OutsideWrites {
      * Called before the commit of a local transaction that is not known to have written. Queries the server, with
      * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
      */
-    void beforeCommit(Connection connection, DriverView driver, BooleanSupplier strictModeRejects) throws SQLException {
+    void beforeCommit(Connection connection, DriverView driver, BooleanSupplier contextlessTask) throws SQLException {
         if (!applies(Mode.WARN)) {
             return;
         }
         String site = writeSite();
-        String key = strictModeRejects.getAsBoolean() ? IN_TASK + site : site;
+        String key = contextlessTask.getAsBoolean() ? IN_TASK + site : site;
         if (warned.hasWarned(key)) {
             return;
         }
         long count = commitCounts.get(key).orElse(0L) + 1;
         commitCounts.put(key, count);
         if (Long.bitCount(count) == 1 && driver.hasWritten(connection)) {
-            warn(site, strictModeRejects);
+            warn(site, contextlessTask);
         }
     }
 
@@ -130,13 +129,13 @@ public final class OutsideWrites {
         return sites.findOr(TransactionSynchronizationManager.getCurrentTransactionName());
     }
 
-    private void warn(String site, BooleanSupplier strictModeRejects) {
+    private void warn(String site, BooleanSupplier contextlessTask) {
         boolean isNew = warned.tryAcquire(site);
         String inTask = IN_TASK + site;
-        if (!warned.hasWarned(inTask) && strictModeRejects.getAsBoolean() && warned.tryAcquire(inTask)) {
+        if (!warned.hasWarned(inTask) && contextlessTask.getAsBoolean() && warned.tryAcquire(inTask)) {
             LOG.warn(
-                    "A write outside of any global transaction is committed independently. "
-                            + Recommended.STRICT + " rejects it, because its task has no transaction context. "
+                    "A write outside of any global transaction is committed independently. Only"
+                            + " concordat.threads.contextless-work=warn allows it, because its task has no transaction context. "
                             + ContextlessWork.REMEDY + ", at={}, thread={}",
                     site,
                     Thread.currentThread().getName());

@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -138,9 +137,9 @@ final class StatementInterceptor {
         return driver.state();
     }
 
-    /** Returns the check to close after the statement, if any. It takes two round trips, so only strict mode has it. */
+    /** Returns the check to close after the statement, if any. It takes two round trips, so only a scope has it. */
     ReadOnlySession.@Nullable WriteCheck beginWriteCheck() throws SQLException {
-        return guard.isEnabled() && ScopePolicy.isStrictScope() ? guard.beginWriteCheck() : null;
+        return guard.isEnabled() && BranchScope.current().isPresent() ? guard.beginWriteCheck() : null;
     }
 
     void afterStatement() {

@@ -43,14 +43,14 @@ final class UnenlistedWork {
 
     /**
      * Allows writes, unless the service may write only in global transactions, or the thread's task may have left
-     * one: it was started in a global transaction without the context, or strict mode finds it without one.
+     * one: it was started in a global transaction without the context, or has none and {@link ContextlessWork} rejects its work.
      */
     void applyWritePolicy() throws SQLException {
         Optional<BranchScope> scope = BranchScope.current();
         if (scope.isPresent()
                 || !(enlistment.outsideWrites().areRefused()
                         || ThreadBinding.strayThreadOrigin().isPresent()
-                        || (contextlessWork().isStrict() && isContextless()))) {
+                        || (contextlessWork().rejects() && isContextless()))) {
             wasWritable |= scope.isEmpty() || !scope.get().isReadOnly();
             guard.disable();
         } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
@@ -160,9 +160,9 @@ final class UnenlistedWork {
                 && !enlistment.independentPackages().isCaller();
     }
 
-    /** In strict mode the server has rejected every write. */
+    /** If such work is rejected, the server has rejected every write. */
     private boolean warnsOfContextlessWrite() {
-        return !contextlessWork().isStrict() && isContextless();
+        return !contextlessWork().rejects() && isContextless();
     }
 
     /** Called after a statement has failed; returns the exception to throw. */
@@ -173,7 +173,7 @@ final class UnenlistedWork {
         }
         onRejectedWrite.run();
         Guards.WRITES.rejectStrayThread();
-        if (contextlessWork().isStrict() && isContextless()) {
+        if (contextlessWork().rejects() && isContextless()) {
             contextlessWork().report(WRITE, e);
         }
         if (LocalTransactions.currentWrites() == RequiresNew.Writes.REFUSED) {

@@ -59,7 +59,7 @@ final class DatabaseEntryFactory {
             throw new InvalidSettingException(
                     "The DataSource '" + source
                             + "' is not a supported pool, so open consistent reads could take all its"
-                            + " connections. With concordat.strict=true, snapshots are refused on it.",
+                            + " connections. Snapshots are therefore refused on it.",
                     PhaseTwoPool.REMEDY + " Or set concordat.participant.snapshots=false.");
         }
     }

@@ -7,7 +7,6 @@ import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import dev.concordat.participant.internal.jdbc.pool.Login;
-import dev.concordat.participant.internal.support.Recommended;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,8 +43,8 @@ public final class PhaseTwoPool implements AutoCloseable {
         if (isShared()) {
             LOG.warn(
                     "The DataSource is not a supported pool, so phase two and snapshots share its connections with the"
-                            + " application. Requests that wait for a prepared branch can then block its commit. "
-                            + Recommended.STRICT + " rejects snapshots on it, dataSource={}, type={}, remedy={}",
+                            + " application. Requests that wait for a prepared branch can then block its commit."
+                            + " Snapshots are refused on it, dataSource={}, type={}, remedy={}",
                     source,
                     applicationDataSource.getClass().getName(),
                     REMEDY);

@@ -2,8 +2,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -28,10 +26,9 @@ public final class StrayDataSources implements SmartInitializingSingleton {
 
     private final ConfigurableListableBeanFactory beans;
     private final Exclusions exclusions;
-    private final StrictMode mode;
 
-    public StrayDataSources(ConfigurableListableBeanFactory beans, Exclusions exclusions, StrictMode mode) {
-        this.mode = mode;
+    public StrayDataSources(ConfigurableListableBeanFactory beans, Exclusions exclusions) {
+
         this.beans = beans;
         this.exclusions = exclusions;
     }
@@ -66,15 +63,7 @@ public final class StrayDataSources implements SmartInitializingSingleton {
         if (DataSourceChain.enlists(dataSource)) {
             return;
         }
-        if (!mode.strict()
-                && EnlistmentStatus.isEmbedded(
-                        DataSourceChain.leaves(name, dataSource).values())) {
-            LOG.warn(
-                    "An embedded database was created before the starter could wrap it, so writes to it"
-                            + " during global transactions are neither enlisted nor rejected. "
-                            + Recommended.STRICT + " rejects this, dataSource={}",
-                    name);
-        } else if (!returnsEnlistingConnections(name, dataSource)) {
+        if (!returnsEnlistingConnections(name, dataSource)) {
             throw new InvalidSettingException(
                     "The DataSource '" + name + "' (" + dataSource.getClass().getName()
                             + ") was created before the starter could wrap it, so its"
@@ -97,14 +86,7 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                         || declared.contains(leaf.getValue())
                         || DataSourceChain.enlists(dataSource)
                         || excluded.contains(DataSourceChain.unwrapPool(leaf.getValue()));
-                if (!covered && !mode.strict() && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
-                    LOG.warn(
-                            "A bean uses an embedded database that is not a bean, so writes to it during"
-                                    + " global transactions are neither enlisted nor rejected. "
-                                    + Recommended.STRICT + " rejects this, bean={}",
-                            name);
-                    continue;
-                }
+
                 if (!covered && !returnsEnlistingConnections(name, dataSource)) {
                     throw new InvalidSettingException(
                             "The bean '" + name + "' (" + bean.getClass().getName() + ") uses a DataSource ("

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
@@ -44,7 +44,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
                     connection, "set @concordat_read_only = @@session." + variable + ", session " + variable + " = 1");
             reset = "set session " + variable + " = @concordat_read_only";
             enabled = true;
-        } else if (ScopePolicy.isStrictScope()) {
+        } else if (BranchScope.current().isPresent()) {
             // The server does not report that a stored function has switched the mode off.
             MySqlDatabase.execute(connection, ON);
         }

@@ -4,7 +4,6 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.support.ExpiringCache;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -37,10 +36,10 @@ final class MySqlRules implements SqlRules {
         if (traits.mayEndReadOnly()) {
             throw Refusals.autoCommitWrite(transaction, null);
         }
-        if (ScopePolicy.isStrictScope() && traits.runsProgram()) {
+        if (traits.runsProgram()) {
             throw Guards.refuse(
                     transaction,
-                    "concordat.strict=true rejects a stored program outside a local transaction, because it could switch"
+                    "a stored program outside a local transaction is rejected, because it could switch"
                             + " read-only mode off and commit. Put @Transactional on the method");
         }
         if (traits.transactionCommand() != null) {

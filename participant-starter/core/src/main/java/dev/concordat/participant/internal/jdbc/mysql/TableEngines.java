@@ -30,7 +30,7 @@ final class TableEngines {
     private final MySqlDatabase database;
     private final ExpiringCache<Table, Boolean> transactionalTables =
             new ExpiringCache<>(MAX_TABLES, CACHE_TTL, System::nanoTime);
-    private final ExpiringCache<String, Boolean> affectedSchemas = new ExpiringCache<>(1, CACHE_TTL, System::nanoTime);
+
     private final WarnOnce warnedOfMigration = new WarnOnce(Duration.ofHours(1));
 
     TableEngines(MySqlDatabase database) {
@@ -57,16 +57,10 @@ final class TableEngines {
                     changelog);
         }
         if (!engines.isEmpty()) {
-            affectedSchemas.put(database.schema(), true);
+
             throw MySqlRefusals.nonTransactional(key, table.name(), engines.get(0));
         }
         transactionalTables.put(table, true);
-    }
-
-    /** Whether a trigger, view or stored program could write a non-transactional table in this schema. */
-    boolean anyIsNonTransactional() {
-        return affectedSchemas.getOrLoad(
-                database.schema(), () -> !nonTransactional().isEmpty());
     }
 
     /** Returns the non-transactional tables of this schema, each with its engine. */

@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch.VoteContext;
 import dev.concordat.participant.internal.transaction.branch.Gid;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.protocol.internal.XaTimeouts;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,7 +30,7 @@ final class XaTransaction {
     private final boolean mariaDb;
     private final MySqlConversation conversation;
     private final XaStatements xa;
-    private final boolean strict = ScopePolicy.isStrictScope();
+
     private final long lockTimeoutSeconds;
     private final boolean resetsLockTimeout;
     private volatile Phase phase = Phase.NONE;
@@ -149,12 +148,7 @@ final class XaTransaction {
         writes.add(
                 schema.database().fence().insertWork(start.owner(), fenceKey, XaTimeouts.createdAt(start.timeLeft())));
         try {
-            send(
-                    command,
-                    connection,
-                    writes,
-                    mariaDb || strict || schema.engines().anyIsNonTransactional(),
-                    context);
+            send(command, connection, writes, true, context);
         } catch (SQLException e) {
             if (phase != Phase.ACTIVE
                     || MySqlErrors.of(e) != MySqlErrors.SIGNAL

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
 import dev.concordat.participant.internal.jdbc.lockwait.StatementWait;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
 import dev.concordat.participant.internal.transaction.branch.Gid;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -52,7 +51,7 @@ final class PostgresBranch implements OpenBranch {
     private boolean wasOpen;
     private boolean unwrapped;
 
-    /** Identifies the transaction that was open when the application got the driver's connection, in strict mode. */
+    /** Identifies the transaction that was open when the application got the driver's connection. */
     private @Nullable String transactionAtUnwrap;
 
     private boolean maySetLockTimeout;
@@ -147,7 +146,7 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public void onUnwrap() {
-        if (transactionAtUnwrap == null && ScopePolicy.isStrictScope()) {
+        if (transactionAtUnwrap == null) {
             transactionAtUnwrap = driver.transactionStart();
         }
         unwrapped = true;

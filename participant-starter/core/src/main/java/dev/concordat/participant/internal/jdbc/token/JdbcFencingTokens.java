@@ -4,7 +4,6 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.lock.FencingTokens;
 import dev.concordat.participant.lock.StaleTokenException;
 import dev.concordat.protocol.LockName;
@@ -15,8 +14,6 @@ import java.sql.Savepoint;
 import java.util.HexFormat;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -27,28 +24,19 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Checks fencing tokens against the table {@code concordat_lock_token}, in SQL that every supported database accepts. Thread-safe. */
 public final class JdbcFencingTokens implements FencingTokens {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JdbcFencingTokens.class);
     private static final String TABLE = "concordat_lock_token";
     private static final String SCRIPT = "db/locks/V1__concordat_lock_token.sql";
 
     private final JdbcTemplate jdbc;
 
-    /** Creates the check, and the table if it is missing. Only strict mode obeys {@code mayCreate}, because earlier releases did not. */
-    public JdbcFencingTokens(DataSource dataSource, boolean mayCreate, StrictMode mode) {
+    /** Creates the check, and the table if it is missing and {@code mayCreate}. */
+    public JdbcFencingTokens(DataSource dataSource, boolean mayCreate) {
         this.jdbc = new JdbcTemplate(dataSource);
         String remedy = "Add classpath:db/locks-flyway to Flyway's locations, or run " + SCRIPT
                 + " of concordat-db-migrations.";
         try (BranchScope.Binding exemption = ExemptWrites.begin();
                 Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
-            FeatureTables tables = new FeatureTables(connection, null);
-            if (!mayCreate && !mode.strict() && tables.find(TABLE).isEmpty()) {
-                LOG.warn(
-                        "Creating a table although concordat.participant.initialize-schema does not allow it, which strict"
-                                + " mode rejects. Add its script to your migrations, table={}, script={}",
-                        TABLE,
-                        SCRIPT);
-            }
-            tables.require(TABLE, SCRIPT, "Fencing tokens", remedy, mayCreate || !mode.strict());
+            new FeatureTables(connection, null).require(TABLE, SCRIPT, "Fencing tokens", remedy, mayCreate);
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("Could not look up the table " + TABLE, e);
         }

@@ -3,11 +3,9 @@ package dev.concordat.participant.internal.spring.annotation;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.CallerState;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.TransactionId;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -38,7 +36,7 @@ final class AnnotationConflicts {
 
     private final Set<Conflict> found = new LinkedHashSet<>();
 
-    /** Only a warning in strict mode too, because milliseconds may be intended. */
+    /** Only a warning, because milliseconds may be intended. */
     private final Set<Conflict> unitless = new LinkedHashSet<>();
 
     private final Set<String> withoutLocalTransaction = new TreeSet<>();
@@ -89,23 +87,15 @@ final class AnnotationConflicts {
         }
     }
 
-    void report(StrictMode mode) {
+    void report() {
         unitless.forEach(duration -> LOG.warn(
                 "A duration in a @GlobalTransactional has no unit, at={}, problem={}",
                 duration.location,
                 duration.problem));
         if (!found.isEmpty()) {
-            mode.warnOrFail(() -> found.forEach(AnnotationConflicts::warn), this::failure);
+            throw failure();
         }
         localTransactions.report(withoutLocalTransaction);
-    }
-
-    private static void warn(Conflict conflict) {
-        LOG.warn(
-                "A @GlobalTransactional cannot work as declared. " + Recommended.STRICT
-                        + " rejects this, at={}, problem={}",
-                conflict.location,
-                conflict.problem);
     }
 
     private InvalidSettingException failure() {
@@ -114,7 +104,7 @@ final class AnnotationConflicts {
                         .map(conflict -> "@GlobalTransactional on " + conflict.location + " cannot work as declared. "
                                 + conflict.problem + ".")
                         .collect(Collectors.joining("\n")),
-                "Correct each annotation. Without concordat.strict, this is only a warning.");
+                "Correct each annotation.");
     }
 
     private void checkOptions(AnnotatedElement element, String location) {

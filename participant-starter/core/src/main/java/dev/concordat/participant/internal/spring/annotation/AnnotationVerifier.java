@@ -1,8 +1,5 @@
 package dev.concordat.participant.internal.spring.annotation;
 
-import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -31,16 +28,15 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
     private static final Logger LOG = LoggerFactory.getLogger(AnnotationVerifier.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final StrictMode mode;
+
     private final LocalTransactionCheck localTransactions;
     private final Map<String, Object> createdDuringStartup = new ConcurrentHashMap<>();
     private final Set<Class<?>> verified = ConcurrentHashMap.newKeySet();
     private volatile boolean started;
 
-    public AnnotationVerifier(ConfigurableListableBeanFactory beans, StrictMode mode, Environment environment) {
+    public AnnotationVerifier(ConfigurableListableBeanFactory beans, Environment environment) {
         this.localTransactions = new LocalTransactionCheck(beans, environment);
         this.beans = beans;
-        this.mode = mode;
     }
 
     @Override
@@ -61,7 +57,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
                 verifyDefinition(name, conflicts);
             }
         }
-        conflicts.report(mode);
+        conflicts.report();
         started = true;
         createdDuringStartup.forEach(this::verifyInstance);
         createdDuringStartup.clear();
@@ -79,7 +75,7 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
         boolean exact = bean != null || userClass.getName().equals(definition.getBeanClassName());
         for (Method method : methodsOf(userClass)) {
             AnnotationPlacement.check(method, bean, singleton != null && type.isInterface());
-            warnOrFail(() -> AnnotationPlacement.checkCallbacks(method, definition));
+            AnnotationPlacement.checkCallbacks(method, definition);
             conflicts.check(method, userClass, exact);
         }
         conflicts.check(userClass);
@@ -97,30 +93,15 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
         Class<?> userClass = ClassUtils.getUserClass(type);
         AnnotationConflicts conflicts = new AnnotationConflicts(localTransactions);
         for (Method method : methodsOf(userClass)) {
-            warnOrFail(() -> AnnotationPlacement.check(method, bean, false));
+            AnnotationPlacement.check(method, bean, false);
             if (beans.containsBeanDefinition(name)) {
-                warnOrFail(() -> AnnotationPlacement.checkCallbacks(method, beans.getBeanDefinition(name)));
+                AnnotationPlacement.checkCallbacks(method, beans.getBeanDefinition(name));
             }
             conflicts.check(method, userClass, true);
         }
         conflicts.check(userClass);
-        conflicts.report(mode);
+        conflicts.report();
         verified.add(type);
-    }
-
-    /** Runs a check that applications of earlier releases may fail, so only strict mode rejects them. */
-    private void warnOrFail(Runnable check) {
-        try {
-            check.run();
-        } catch (InvalidSettingException e) {
-            mode.warnOrFail(
-                    () -> LOG.warn(
-                            "An annotation has no effect. " + Recommended.STRICT
-                                    + " rejects this, problem={}, remedy={}",
-                            e.getMessage(),
-                            e.remedy()),
-                    () -> e);
-        }
     }
 
     private static boolean isCandidate(Class<?> type) {

@@ -4,10 +4,10 @@ import dev.concordat.participant.internal.spring.properties.MissingTransactional
 import dev.concordat.participant.internal.spring.properties.ProcedureProperties;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
+import dev.concordat.participant.internal.spring.properties.ThreadsProperties;
 import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
 import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.spring.settings.Defaults;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.util.Locale;
@@ -37,7 +37,7 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
         LOG.info(
-                "Concordat started, version={}, defaults={}, singleTransaction={}, strict={}, missingTransactional={},"
+                "Concordat started, version={}, defaults={}, singleTransaction={}, contextlessWork={}, missingTransactional={},"
                         + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
                         + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={},"
                         + " abortOnIgnoredRollback={}, heartbeatTimeout={}, gracefulShutdown={},"
@@ -45,7 +45,7 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
                 BuildVersion.current(),
                 Defaults.selected(environment).orElse("none"),
                 SingleTransactionProperties.isSet(environment),
-                StrictMode.of(environment).strict(),
+                ThreadsProperties.readContextlessWork(environment).name().toLowerCase(Locale.ROOT),
                 MissingTransactionalProperties.read(environment)
                         .missingTransactional()
                         .name()

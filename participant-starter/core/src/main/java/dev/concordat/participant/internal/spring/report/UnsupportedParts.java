@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.spring.report;
 
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.support.Recommended;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -16,14 +15,14 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Warns of each bean that is an {@link UnsupportedPart} and is not excluded, or fails the startup. Thread-safe. */
+/** Fails the startup if a bean is an {@link UnsupportedPart} and is not excluded, and warns of one that is created later. Thread-safe. */
 public final class UnsupportedParts implements Participation.Source, SmartInitializingSingleton {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnsupportedParts.class);
 
     private final ConfigurableListableBeanFactory beans;
     private final Set<String> excluded;
-    private final boolean failsStartup;
+
     private final Set<Finding> findings = new CopyOnWriteArraySet<>();
 
     private record Finding(UnsupportedPart part, String bean) {
@@ -36,10 +35,9 @@ public final class UnsupportedParts implements Participation.Source, SmartInitia
         }
     }
 
-    public UnsupportedParts(ConfigurableListableBeanFactory beans, Set<String> excluded, boolean failsStartup) {
+    public UnsupportedParts(ConfigurableListableBeanFactory beans, Set<String> excluded) {
         this.beans = beans;
         this.excluded = excluded;
-        this.failsStartup = failsStartup;
     }
 
     /** Records a part, also one that the type of its bean does not reveal. */
@@ -47,8 +45,7 @@ public final class UnsupportedParts implements Participation.Source, SmartInitia
         Finding finding = new Finding(part, bean);
         if (findings.add(finding) && !excluded.contains(bean)) {
             LOG.warn(
-                    "A bean is not supported in global transactions. " + Recommended.DEFAULTS
-                            + " (without concordat.single-transaction=false or concordat.strict=false) rejects it, kind={}, bean={}, problem={}, exclusion={}",
+                    "A bean is not supported in global transactions. Replace, remove or exclude it, kind={}, bean={}, problem={}, exclusion={}",
                     part.kind(),
                     bean,
                     part.problem(),
@@ -63,10 +60,9 @@ public final class UnsupportedParts implements Participation.Source, SmartInitia
         List<Finding> open = findings.stream()
                 .filter(finding -> !excluded.contains(finding.bean()))
                 .toList();
-        if (failsStartup && !open.isEmpty()) {
+        if (!open.isEmpty()) {
             throw new InvalidSettingException(
-                    "With concordat.single-transaction and concordat.strict, the application does not start with"
-                            + " unsupported beans."
+                    "The application does not start, because it has beans that global transactions do not support."
                             + open.stream()
                                     .map(finding -> "\n- '" + finding.bean() + "': "
                                             + finding.part().problem())

@@ -25,7 +25,6 @@ public record Defaults(@Nullable String defaults) {
 
     private static final Map<String, String> OF_2027 = Map.of(
             "concordat.single-transaction", "true",
-            "concordat.strict", "true",
             "concordat.participant.missing-transactional", "reject",
             "concordat.participant.padded-xa-names", "true",
             "concordat.propagation.accept-tickets", "true");

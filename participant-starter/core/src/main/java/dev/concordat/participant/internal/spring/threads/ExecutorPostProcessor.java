@@ -33,12 +33,10 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(ExecutorPostProcessor.class);
 
     private final Supplier<Set<String>> excluded;
-    private final boolean strict;
 
     /** Creates a post-processor under which the beans with these names run their tasks outside any transaction. */
-    public ExecutorPostProcessor(Supplier<Set<String>> excluded, boolean strict) {
+    public ExecutorPostProcessor(Supplier<Set<String>> excluded) {
         this.excluded = excluded;
-        this.strict = strict;
     }
 
     /** Creates threads that are outside any transaction unless a task binds one. */
@@ -100,7 +98,7 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     private Runnable wrap(Runnable task, Runnable submitted, boolean threadsAreOutside) {
         boolean unchanged = (threadsAreOutside || task instanceof Comparable)
                 && BranchScope.current().isEmpty()
-                && !(strict && Handover.lacksContext(true));
+                && !Handover.lacksContext(true);
         return unchanged ? task : PropagatingExecutor.wrap(task, submitted);
     }
 

@@ -59,7 +59,7 @@ sealed interface RegisteredBranch {
             String message = cause + (note == null ? "" : " (" + note + ")");
             return reason == AbortCode.ROLLED_BACK
                     ? "no exception that causes an abort was propagated, and no later attempt"
-                            + " succeeded (in strict mode, only a retry library's counts). Let the exception propagate (a checked one needs"
+                            + " succeeded (only a retry library's counts). Let the exception propagate (a checked one needs"
                             + " rollbackFor), or give up atomicity for it with @ToleratesRollback: "
                             + message
                     : message;

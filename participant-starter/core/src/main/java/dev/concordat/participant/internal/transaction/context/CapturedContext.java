@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.TaskSites;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
@@ -14,16 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The transaction context captured for one task on another thread. The task is tracked from its submission until it has
  * finished or is known never to start, and the decision waits for it. Thread-safe.
  */
 public final class CapturedContext {
-
-    private static final Logger LOG = LoggerFactory.getLogger(CapturedContext.class);
 
     private static final String LIBRARY = "a library that propagates contexts, such as Reactor";
 
@@ -41,7 +36,7 @@ public final class CapturedContext {
     private final @Nullable CapturedContext parent = ThreadBinding.currentTask();
     private final AtomicReference<State> state = new AtomicReference<>(State.SUBMITTED);
     private volatile boolean participated;
-    private volatile boolean optional;
+
     private volatile @Nullable Thread thread;
 
     private CapturedContext(BranchScope scope, String callSite, Delivery delivery) {
@@ -99,18 +94,9 @@ public final class CapturedContext {
         result.markAbandoned();
     }
 
-    /** Marks a pipeline for which the decision does not wait. See {@link OpenTasks#hasReleasedPipelines}. */
-    public void makeOptional() {
-        optional = true;
-    }
-
     /** Whether the application can have the result of this open task already. */
     boolean mayHaveDelivered() {
         return result.delivery() != Delivery.NONE && result.delivery() != Delivery.AFTER_END;
-    }
-
-    boolean isOptional() {
-        return optional;
     }
 
     /** Stops tracking a task that was rejected and will never run. */
@@ -258,21 +244,11 @@ public final class CapturedContext {
     }
 
     /**
-     * Records a failure of the task that no caller will see. If the task had begun a branch or a call, the transaction
-     * would be incomplete and is marked rollback-only. Otherwise the task was unrelated to it, such as sending an
-     * email, and the failure is only logged. Strict mode does not assume that, because the task may have been about to write.
+     * Records a failure of the task that no caller will see. The transaction is marked rollback-only even if the task has
+     * begun no branch or call, because it may have been about to write.
      */
     public void onUncaughtFailure(Throwable failure) {
-        if (!participated && !scope.policy().strict()) {
-            LOG.warn(
-                    "A task on another thread failed before it joined its global"
-                            + " transaction, which continues without it. "
-                            + Recommended.STRICT + " aborts the transaction, transaction={}, from={}",
-                    scope.transaction(),
-                    callSite,
-                    failure);
-            return;
-        }
+
         scope.branches()
                 .setRollbackOnly(new AbortCause(
                         AbortCode.FAILED_WORK,
@@ -293,10 +269,6 @@ public final class CapturedContext {
     /** Whether the task will never start, because its future was cancelled or has timed out. */
     boolean isCancelled() {
         return result.isFutureDone() && state.compareAndSet(State.SUBMITTED, State.FINISHED);
-    }
-
-    String callSite() {
-        return callSite;
     }
 
     String describe() {

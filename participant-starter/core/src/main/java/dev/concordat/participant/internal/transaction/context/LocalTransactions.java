@@ -164,7 +164,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         private void beforeCommit() {
-            if (scope != null && !independent && scope.policy().strict()) {
+            if (scope != null && !independent) {
                 SynchronizationClassifier.rejectEarlyCommits();
             }
             if (!lastWrites.isEmpty() && execution instanceof TransactionStatus status) {

@@ -54,15 +54,12 @@ public final class LocalWorkResolver {
     }
 
     /**
-     * The next item of a batch runs the same code as a retry, so strict mode accepts only the retries of a retry library
-     * inside the transaction.
+     * The next item of a batch runs the same code as a retry, so only the retries of a retry library inside the
+     * transaction count.
      */
     private static boolean mayBeRetry() {
         BranchScope scope = ThreadBinding.currentScope();
-        return scope == null
-                || !scope.policy().strict()
-                || !scope.branches().local().awaitsRetry()
-                || Callers.isRetryLibrary();
+        return scope == null || !scope.branches().local().awaitsRetry() || Callers.isRetryLibrary();
     }
 
     /**

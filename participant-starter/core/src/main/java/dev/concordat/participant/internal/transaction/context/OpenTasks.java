@@ -1,8 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.support.OptOut;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.protocol.BranchId;
@@ -15,14 +13,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tracks the tasks of one scope that are queued or running on other threads. Thread-safe. */
 public final class OpenTasks {
-
-    private static final Logger LOG = LoggerFactory.getLogger(OpenTasks.class);
-    private static final WarnOnce WARNED = new WarnOnce();
 
     /** The polling interval for tasks that are canceled before they start, which send no signal. */
     private static final long CANCEL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -40,7 +33,6 @@ public final class OpenTasks {
     private volatile boolean methodReturned;
     private volatile boolean backgroundPipeline;
     private volatile boolean used;
-    private volatile boolean released;
 
     OpenTasks(BranchRegistry registry, MissedWork missedWork, LongSupplier nanosToDeadline) {
         this.missedWork = missedWork;
@@ -130,7 +122,7 @@ public final class OpenTasks {
         awaitAll(false);
     }
 
-    /** Like {@link #awaitAll()}. If the scope has {@code failed}, its pipelines stay in it, so that their later work is rejected. */
+    /** Like {@link #awaitAll()}. If the scope has {@code failed}, the results of its tasks are not verified. */
     public void awaitAll(boolean failed) {
         // Set first: a branch that opens from now on is either in this list or knows that it is late.
         methodReturned = true;
@@ -144,9 +136,7 @@ public final class OpenTasks {
                 open.forEach(task -> task.onMethodReturn(openBranches));
             }
             unfinished = await(nanosToDeadline);
-            if (first && !failed && unfinished.isEmpty()) {
-                open.forEach(this::releaseIfOptional);
-            }
+
         } finally {
             lock.unlock();
         }
@@ -198,28 +188,10 @@ public final class OpenTasks {
         }
     }
 
-    private void releaseIfOptional(CapturedContext task) {
-        if (!task.isOptional() || registry.rollbackCause().isPresent()) {
-            return;
-        }
-        released = true;
-        if (WARNED.tryAcquire(task.callSite())) {
-            LOG.warn(
-                    "A global transaction calls toFuture() and does not wait, so the rest of the pipeline is independent and"
-                            + " not atomic. Wait for the future, cancel it, or set " + Recommended.STRICT + ", at={}",
-                    task.callSite());
-        }
-    }
-
-    /** Whether the scope has succeeded before an optional pipeline ended. Its pipelines then continue without a transaction. */
-    public boolean hasReleasedPipelines() {
-        return released;
-    }
-
     private List<CapturedContext> otherTasks() {
         open.removeIf(CapturedContext::isCancelled);
         return open.stream()
-                .filter(task -> !task.isOptional() && !task.isRunningOn(Thread.currentThread()))
+                .filter(task -> !task.isRunningOn(Thread.currentThread()))
                 .toList();
     }
 }

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of the application context that a scope belongs to, for hooks that the whole JVM shares.
  *
- * @param strict whether work that would not be atomic is rejected instead of logged
  * @param joinsSubscriptions whether a Reactor subscription participates although the transaction does not block on it
  * @param singleTransaction whether this service has {@code concordat.single-transaction} itself; the rules of a
  *     transaction are its {@link TransactionRules}
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param logContext puts the transaction's id into the logging context
  */
 public record ScopePolicy(
-        boolean strict,
         boolean joinsSubscriptions,
         boolean singleTransaction,
         RequiresNew.@Nullable Mode requiresNew,
@@ -23,37 +21,20 @@ public record ScopePolicy(
         UndoneCalls undoneCalls,
         LogContext logContext) {
 
-    public static final ScopePolicy DEFAULT = new ScopePolicy(false, false);
-
-    /** Creates the settings of a service without {@code concordat.single-transaction}. */
-    public ScopePolicy(boolean strict, boolean joinsSubscriptions) {
-        this(strict, joinsSubscriptions, false);
-    }
-
-    /** Creates the settings of a service without {@code concordat.participant.requires-new}. */
-    public ScopePolicy(boolean strict, boolean joinsSubscriptions, boolean singleTransaction) {
-        this(strict, joinsSubscriptions, singleTransaction, null, Signatures.NONE, new UndoneCalls(false));
-    }
+    public static final ScopePolicy DEFAULT = signing(Signatures.NONE);
 
     /** Creates the settings of a service without {@code concordat.mdc-key}. */
     public ScopePolicy(
-            boolean strict,
             boolean joinsSubscriptions,
             boolean singleTransaction,
             RequiresNew.@Nullable Mode requiresNew,
             Signatures signatures,
             UndoneCalls undoneCalls) {
-        this(strict, joinsSubscriptions, singleTransaction, requiresNew, signatures, undoneCalls, LogContext.DEFAULT);
+        this(joinsSubscriptions, singleTransaction, requiresNew, signatures, undoneCalls, LogContext.DEFAULT);
     }
 
     /** Returns the default settings with these signatures. */
     public static ScopePolicy signing(Signatures signatures) {
-        return new ScopePolicy(false, false, false, null, signatures, new UndoneCalls(false));
-    }
-
-    /** Whether the current thread is in a scope of an application in strict mode. */
-    public static boolean isStrictScope() {
-        BranchScope scope = ThreadBinding.currentScope();
-        return scope != null && scope.policy().strict();
+        return new ScopePolicy(true, false, null, signatures, new UndoneCalls(false));
     }
 }

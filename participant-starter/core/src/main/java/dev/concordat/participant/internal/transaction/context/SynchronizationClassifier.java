@@ -98,11 +98,10 @@ final class SynchronizationClassifier {
             if (callback instanceof ResourceHolderSynchronization
                     && !OutboxCapture.covers(callback)
                     && SENDS_AFTER_COMMIT.get(callback.getClass())) {
-                throw new IllegalTransactionStateException(
-                        "concordat.strict=true rejects this local transaction, because "
-                                + callback.getClass().getName()
-                                + " would commit a non-JDBC resource before the global transaction is decided. Add"
-                                + " dev.concordat:concordat-outbox, and send through a template bean");
+                throw new IllegalTransactionStateException("This local transaction is rejected, because "
+                        + callback.getClass().getName()
+                        + " would commit a non-JDBC resource before the global transaction is decided. Add"
+                        + " dev.concordat:concordat-outbox, and send through a template bean");
             }
         }
     }

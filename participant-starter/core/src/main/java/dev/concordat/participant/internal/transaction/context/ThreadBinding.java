@@ -167,11 +167,7 @@ public final class ThreadBinding implements BranchScope.Binding {
         ThreadBinding binding;
         if (target != null) {
             CapturedContext task = CapturedContext.ofLibrary(target);
-            // Checked second: once the task is tracked, the scope waits for it before it releases anything.
-            if (target.tasks().hasReleasedPipelines()) {
-                switchTo(null);
-                return;
-            }
+
             task.start();
             binding = push(target, task);
         } else if (current != null && current.scope != null && !current.boundByLibrary) {

@@ -4,7 +4,6 @@ import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.detection.RunningTask;
 import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.detection.TaskDeclaration;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Handover;
@@ -19,59 +18,66 @@ import org.springframework.transaction.IllegalTransactionStateException;
 
 /**
  * Handles the writes and calls of tasks that were submitted without a transaction context, and so may have left a global
- * transaction. Strict mode rejects them. Otherwise they are counted, and logged once per call site, while a global
- * transaction is open in the process. Thread-safe.
+ * transaction. Thread-safe.
  */
 public final class ContextlessWork {
+
+    /** The values of {@code concordat.threads.contextless-work}. */
+    public enum Mode {
+        /** The work fails. */
+        REJECT,
+        /** The work runs. While a global transaction is open in the process, it is counted, and logged once per call site. */
+        WARN
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(ContextlessWork.class);
     public static final String REMEDY =
             "Submit the task with GlobalTransactionContext.wrap(...) or to a Spring executor"
                     + " bean, so that it joins its caller's transaction, or opt out by wrapping the task in GlobalTransactionContext.outside(...)";
 
-    private final StrictMode mode;
+    private final Mode mode;
     private final boolean reactorPropagates;
     private final CallSites sites;
     private final WarnOnce warned = new WarnOnce();
     private final LongAdder count = new LongAdder();
 
     /** {@code reactorPropagates} is whether Reactor's threads get the context of their subscriber. */
-    public ContextlessWork(StrictMode mode, boolean reactorPropagates, CallSites sites) {
+    public ContextlessWork(Mode mode, boolean reactorPropagates, CallSites sites) {
         this.mode = mode;
         this.reactorPropagates = reactorPropagates;
         this.sites = sites;
     }
 
     /** Returns an instance with the default settings. */
-    public static ContextlessWork lenient() {
-        return new ContextlessWork(StrictMode.OFF, true, new CallSites(List.of()));
+    public static ContextlessWork rejecting() {
+        return new ContextlessWork(Mode.REJECT, true, new CallSites(List.of()));
     }
 
     public CallSites callSites() {
         return sites;
     }
 
-    public boolean isStrict() {
-        return mode.strict();
+    public boolean rejects() {
+        return mode == Mode.REJECT;
     }
 
     /** Whether the current thread needs the more expensive check of {@link #isDetected}. */
     public boolean isPossible() {
-        return (isStrict() || OpenScopes.isAnyOpen()) && !ThreadBinding.hasContext();
+        return (rejects() || OpenScopes.isAnyOpen()) && !ThreadBinding.hasContext();
     }
 
-    /** Whether the current thread's writes and calls are to be reported. In strict mode, its reads fail a consistent read. */
+    /** Whether the current thread's writes and calls are to be reported. If they are rejected, its reads fail a consistent read. */
     public boolean isDetected() {
         boolean detected = isPossible() && Handover.lacksContext(reactorPropagates);
-        if (detected && isStrict()) {
+        if (detected && rejects()) {
             SnapshotGuard.failSubmitters();
         }
         return detected;
     }
 
-    /** Whether strict mode is off, and would reject the current thread's writes. It would turn Reactor's propagation on. */
+    /** Whether the current thread's writes are allowed only by {@link Mode#WARN}, whether or not a transaction is open. */
     public boolean wouldBeRejected() {
-        return !isStrict() && Handover.lacksContext(true);
+        return !rejects() && Handover.lacksContext(reactorPropagates);
     }
 
     /** Checks work that is about to run without a scope; {@code work} describes it, such as "a write". */
@@ -84,16 +90,14 @@ public final class ContextlessWork {
 
     /**
      * Checks a transaction that begins because the thread has none. Pools may run transactions of their own, so it is
-     * rejected only if an open transaction is executing the code that declares the task. Finding that out pauses other
-     * threads, so only strict mode does it.
+     * reported only if an open transaction is executing the code that declares the task. Finding that out pauses other
+     * threads.
      *
      * @return whether the transaction may begin in a submitted task
      */
     public boolean checkBegin() {
         Guards.WRITES.rejectStrayThread();
-        if (!isStrict()) {
-            return true;
-        }
+
         // A cached result could hide a parallel stream, whose other parts would then be rejected.
         RunningTask task = RunningTasks.inspect();
         TaskDeclaration declaration = task.declaration();
@@ -109,7 +113,7 @@ public final class ContextlessWork {
         return true;
     }
 
-    /** Logs the call site once, and throws in strict mode. That exception may end in a future that is never read. */
+    /** Logs the call site once, and throws if the work is rejected. That exception may end in a future that is never read. */
     public void report(String work, @Nullable Throwable cause) {
         count.increment();
         String site = sites.find();
@@ -117,10 +121,12 @@ public final class ContextlessWork {
         if (warned.tryAcquire(site)) {
             warn(work, site, thread);
         }
-        if (isStrict()) {
+        if (rejects()) {
             IllegalTransactionStateException rejected = new IllegalTransactionStateException(
-                    "concordat.strict=true rejects " + work + " at " + site + ", because thread '" + thread
-                            + "' runs a task without a transaction context, which an abort could not undo. " + REMEDY);
+                    "Rejected " + work + " at " + site + ", because thread '" + thread
+                            + "' runs a task without a transaction context, which an abort could not undo. " + REMEDY
+                            + ". If you cannot change the task, concordat.threads.contextless-work=warn allows and logs"
+                            + " all such work in this service");
             if (cause != null) {
                 rejected.addSuppressed(cause);
             }
@@ -129,7 +135,7 @@ public final class ContextlessWork {
     }
 
     private void warn(String work, String site, String thread) {
-        if (isStrict()) {
+        if (rejects()) {
             LOG.warn(
                     "Rejected the work of a task that has no transaction context, work={}, at={}, thread={}",
                     work,
@@ -139,7 +145,7 @@ public final class ContextlessWork {
             LOG.warn(
                     "A task without a transaction context ran while a global transaction was open. If that"
                             + " transaction submitted it, its work is not atomic. " + REMEDY
-                            + ". " + Recommended.STRICT + " rejects such work, work={}, at={}, thread={}",
+                            + ". Only concordat.threads.contextless-work=warn allows it, work={}, at={}, thread={}",
                     work,
                     site,
                     thread);

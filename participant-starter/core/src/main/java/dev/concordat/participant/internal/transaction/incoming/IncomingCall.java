@@ -12,7 +12,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.participant.internal.transaction.outgoing.Redirect;
-import dev.concordat.participant.internal.transaction.outgoing.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -47,7 +46,7 @@ public final class IncomingCall {
     private final Withdrawal withdrawal;
     private final boolean redirectsReported;
     private final boolean compactAccepted;
-    private volatile boolean routeUnverified;
+
     private volatile boolean safe;
     private volatile boolean plainCaller;
     private volatile @Nullable String signedFor;
@@ -94,9 +93,7 @@ public final class IncomingCall {
                     ReceiptsHeader.NAME,
                     ReceiptsHeader.format(receipts, scope.branches().ownBranch().orElse(null)));
         }
-        if (routeUnverified && succeeded && hasWork(branches)) {
-            fields.put(UnverifiedRoute.HEADER, Integer.toString(status));
-        }
+
         return fields;
     }
 
@@ -113,11 +110,6 @@ public final class IncomingCall {
                 .map(abort -> scope.failures().explain(abort, null))
                 .or(() -> plainCaller ? Optional.empty() : scope.failures().last());
         return new CalleeFailure(registry.participant().value(), cause.orElse(null));
-    }
-
-    /** Records that the response may lose its headers, so that its status must be replaced if it has {@link UnverifiedRoute#HEADER}. */
-    public void markRouteUnverified() {
-        routeUnverified = true;
     }
 
     /** Records that the request's method is safe, such as GET, so that a client may repeat it. */

@@ -108,9 +108,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     /** Returns whether this may be a submitted task. One that has lost its transaction must not begin another by mistake. */
     private boolean checkThread(CallPlan plan) {
-        return plan.suspendsCurrent()
-                ? !contextless.isStrict() || RunningTasks.source().isSubmitted()
-                : contextless.checkBegin();
+        return plan.suspendsCurrent() ? RunningTasks.source().isSubmitted() : contextless.checkBegin();
     }
 
     /** An unnamed callback is named after its class. The number distinguishes the lambdas of one class. */

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -10,10 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One call as the application sees it, with all its redirects and the reading of its body. If it fails, none of its exchanges
@@ -21,28 +17,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApplicationCall {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ApplicationCall.class);
     private static final int FIRST_ERROR = 400;
 
     private final List<OutgoingCall> exchanges = new CopyOnWriteArrayList<>();
     private final List<Write> writes = new ArrayList<>();
     private final @Nullable ApplicationCall outer;
 
-    /** An exchange that has reported work. The body is computed only to compare two requests. */
-    private record Write(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
+    /** An exchange that has reported work. */
+    private record Write(OutgoingCall exchange, String method, URI address) {
 
+        /** Ignores the query and the body, because an interceptor may change them for each attempt. */
         boolean hasSameTarget(Write later) {
             return exchange.hasWork()
                     && !exchange.equals(later.exchange)
                     && method.equals(later.method)
                     && Objects.equals(address.getAuthority(), later.address.getAuthority())
                     && Objects.equals(address.getPath(), later.address.getPath());
-        }
-
-        /** Strict mode ignores the query and the body, because an interceptor may change them for each attempt. */
-        boolean hasSameContent(Write later) {
-            return exchange.scope().policy().strict()
-                    || (address.equals(later.address) && body.get().equals(later.body.get()));
         }
     }
 
@@ -63,29 +53,24 @@ public final class ApplicationCall {
     }
 
     /**
-     * Aborts if this exchange and an equal request of the same call have both written. Neither can be left out, because
+     * Aborts if this exchange and a request of the same call to the same path have both written. Neither can be left out, because
      * the application may receive either response. Call it after the response is recorded.
      */
-    public synchronized void checkRepeat(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
+    public synchronized void checkRepeat(OutgoingCall exchange, String method, URI address) {
         if (outer != null) {
-            outer.checkRepeat(exchange, method, address, body);
+            outer.checkRepeat(exchange, method, address);
         }
         if (!exchange.hasWork()) {
             return;
         }
-        Write write = new Write(exchange, method, address, body);
-        if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write) && earlier.hasSameContent(write))) {
+        Write write = new Write(exchange, method, address);
+        if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write))) {
             exchange.scope()
                     .branches()
                     .setRollbackOnly(
                             AbortCode.LOST_CALL,
                             "the request to " + CallTarget.of(address) + " was repeated after it had succeeded, so its"
                                     + " work would commit twice. Let interceptors retry only errors");
-        } else if (writes.stream().anyMatch(earlier -> earlier.hasSameTarget(write))) {
-            LOG.warn(
-                    "One call has sent two different writes to the same path, and both will commit. If the second is a retry,"
-                            + " let interceptors retry only errors. " + Recommended.STRICT + " aborts, target={}",
-                    CallTarget.of(address));
         }
         writes.add(write);
     }

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.support.ExpiringCache;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
@@ -14,7 +13,6 @@ import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -46,8 +44,8 @@ public final class CallOpener {
     private final WarnOnce warned;
     private final KnownServers servers;
     private final QueuedCalls queuedCalls;
-    private volatile StrictMode strictMode = StrictMode.OFF;
-    private volatile ContextlessWork contextless = ContextlessWork.lenient();
+
+    private volatile ContextlessWork contextless = ContextlessWork.rejecting();
     private volatile KnownHeaders knownHeaders = new KnownHeaders();
     private volatile Signatures signatures = Signatures.NONE;
 
@@ -70,14 +68,6 @@ public final class CallOpener {
                             + " ranges and other wildcards are not supported, entry={}",
                     entry);
         }
-    }
-
-    public void setStrictMode(StrictMode mode) {
-        strictMode = mode;
-    }
-
-    public boolean isStrict() {
-        return strictMode.strict();
     }
 
     /**
@@ -123,7 +113,7 @@ public final class CallOpener {
         return withoutBranch(scope, method, callTarget, mode);
     }
 
-    /** Like {@link #open(BranchScope, URI, String)}. Strict mode rejects a request that may write at an unlisted host. */
+    /** Like {@link #open(BranchScope, URI, String)}. Rejects a request that may write at an unlisted host. */
     public Optional<OutgoingCall> open(
             @Nullable BranchScope scope, String method, URI address, @Nullable String existingHeader) {
         Optional<BranchScope> reading =
@@ -139,12 +129,12 @@ public final class CallOpener {
         if (opened.filter(OutgoingCall::isEnlisted).isPresent() && SAFE_METHODS.contains(method)) {
             CapturedContext.markCallAsRead();
         }
-        if (isStrict() && opened.isPresent() && !SAFE_METHODS.contains(method) && isUnlisted(address)) {
+        if (opened.isPresent() && !SAFE_METHODS.contains(method) && isUnlisted(address)) {
             throw reject(
                     opened.get().scope(),
                     AbortCode.UNLISTED_HOST,
-                    CallTarget.of(address) + " is not called, because the request may write and concordat.strict is"
-                            + " set. Add its host to concordat.propagation.hosts, or give up atomicity for it with"
+                    CallTarget.of(address) + " is not called, because the request may write and its host is not"
+                            + " listed. Add the host to concordat.propagation.hosts, or give up atomicity for it with"
                             + " concordat.propagation.excluded-hosts");
         }
         return opened;
@@ -159,24 +149,18 @@ public final class CallOpener {
     void checkSharedBranch(BranchScope scope, String header, String method, URI address, boolean mayHideVote) {
         BranchId branch = TransactionHeader.parse(header).branch();
         if (scope.branches().calls().followsAnotherWrite(branch, method + " " + address.getRawPath(), mayHideVote)) {
-            String remedy =
-                    "Add the interceptor to the client that the application calls, and copy no Concordat header";
-            strictMode.warnOrFail(
-                    () -> LOG.warn(
-                            "Two requests share the branch of one call, so the first one's writes are rolled back. "
-                                    + remedy + ". " + Recommended.STRICT + " rejects this, target={}",
-                            CallTarget.of(address)),
-                    () -> reject(
-                            scope,
-                            AbortCode.LOST_CALL,
-                            "the request to " + CallTarget.of(address) + " has the branch of an earlier request, whose"
-                                    + " writes would be rolled back. " + remedy));
+            throw reject(
+                    scope,
+                    AbortCode.LOST_CALL,
+                    "the request to " + CallTarget.of(address) + " has the branch of an earlier request, whose"
+                            + " writes would be rolled back. Add the interceptor to the client that the application calls, and copy no"
+                            + " Concordat header");
         }
     }
 
     /** Returns the scope in which a request of this thread, which has none, is a {@link ContextlessRead}. */
     public Optional<BranchScope> scopeOfContextlessRead(String method, Supplier<URI> address) {
-        return isStrict() && SAFE_METHODS.contains(method) && isListed(address.get())
+        return SAFE_METHODS.contains(method) && isListed(address.get())
                 ? ContextlessRead.scopeOfThread(contextless)
                 : Optional.empty();
     }
@@ -317,7 +301,7 @@ public final class CallOpener {
         return hosts.classify(CallTarget.of(address)) == HostRules.Mode.EXCLUDED;
     }
 
-    public KnownServers servers() {
+    KnownServers servers() {
         return servers;
     }
 
@@ -348,13 +332,7 @@ public final class CallOpener {
             LOG.warn(
                     "A host that is called during global transactions is in neither concordat.propagation.hosts nor"
                             + " concordat.propagation.excluded-hosts. Add it to the first if it has the starter, and"
-                            + " otherwise to the second. "
-                            + (isStrict()
-                                    ? "Until then, requests to it that may write are rejected"
-                                    : "A service with a current starter rejects writes in these calls; the writes of any other"
-                                            + " service are not atomic. " + Recommended.STRICT
-                                            + " rejects the requests that may write")
-                            + ", host={}",
+                            + " otherwise to the second. Until then, requests to it that may write are rejected, host={}",
                     callTarget.host().isEmpty() ? callTarget : callTarget.host());
         }
     }

@@ -59,7 +59,7 @@ public final class CallOrigin {
     }
 
     /** Opens one attempt, like {@link CallOpener#open(URI, String)}; {@code existingMarker} is its read-only header. */
-    public Optional<LenientCall> open(
+    public Optional<NetworkAttempt> open(
             String method, URI address, @Nullable String existingHeader, @Nullable String existingMarker) {
         if (contextlessRead) {
             return calls.openContextlessRead(scope, address).map(call -> wrap(call, address, null));
@@ -69,28 +69,26 @@ public final class CallOrigin {
         if (balanced.isPresent()) {
             return balanced.map(call -> wrap(call, address, null));
         }
-        if (stray && calls.isStrict() && needsBranch(address)) {
+        if (stray && needsBranch(address)) {
             Guards.WRITES.rejectStrayThread();
         }
-        // Otherwise not rejected here, because the server may not be a participant.
+        // The client may send on another thread than the stray one, which is then not rejected above.
         return stray
                 ? openReadOnly(method, address, STRAY)
                 : calls.open(scope, method, address, existingHeader).map(call -> wrap(call, address, null));
     }
 
     /** Opens an attempt that gets no branch even on a listed host. A write there aborts for the given cause. */
-    public Optional<LenientCall> openReadOnly(String method, URI address, AbortCause cause) {
+    public Optional<NetworkAttempt> openReadOnly(String method, URI address, AbortCause cause) {
         if (!needsBranch(address)) {
             return calls.open(scope, method, address, null).map(call -> wrap(call, address, null));
         }
-        if (!calls.isStrict()) {
-            calls.servers().warnReadOnly(address, cause);
-        }
+
         return Optional.of(wrap(new ReadOnlyCall(scope, CallTarget.of(address), true), address, cause));
     }
 
-    private LenientCall wrap(OutgoingCall call, URI address, @Nullable AbortCause onWrite) {
-        return new LenientCall(calls, call, address, onWrite);
+    private NetworkAttempt wrap(OutgoingCall call, URI address, @Nullable AbortCause onWrite) {
+        return new NetworkAttempt(calls, call, address, onWrite);
     }
 
     /** Returns whether a call to this address is enlisted. */

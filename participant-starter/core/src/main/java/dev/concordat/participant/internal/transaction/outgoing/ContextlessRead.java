@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A GET, HEAD or OPTIONS request to a listed host from a task without a transaction context, in strict mode. It carries the
+ * A GET, HEAD or OPTIONS request to a listed host from a task without a transaction context. It carries the
  * read-only marker, so the callee rejects any write.
  *
  * @param scope the transaction that started the thread, which such a write aborts; otherwise a scope of this call alone
@@ -25,15 +25,15 @@ record ContextlessRead(BranchScope scope, CallTarget target, Signatures signatur
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * Returns the scope for such a request of the current thread. Empty if the thread has not lost a context, or if that
-     * may be the context of a consistent read, whose snapshot the request would miss.
+     * Returns the scope for such a request of the current thread. Empty if the thread has not lost a context, if its work is
+     * only logged, or if that may be the context of a consistent read, whose snapshot the request would miss.
      */
     static Optional<BranchScope> scopeOfThread(ContextlessWork contextless) {
         Optional<BranchScope> origin = ThreadBinding.strayThreadOrigin();
         if (origin.isPresent()) {
             return origin.filter(scope -> !scope.isReadOnly());
         }
-        return contextless.isDetected() && !OpenScopes.isAnyReading()
+        return contextless.rejects() && contextless.isDetected() && !OpenScopes.isAnyReading()
                 ? Optional.of(BranchScope.readOnly(TIMEOUT, System::nanoTime))
                 : Optional.empty();
     }

@@ -136,7 +136,7 @@ class TicketFaultsTest {
         request.addHeader(
                 TransactionHeader.NAME, new TicketContext(id, ClusterIds.STANDARD, TicketContext.newTicket()).format());
         MockHttpServletResponse response = new MockHttpServletResponse();
-        ScopePolicy policy = new ScopePolicy(false, false, false, null, Signatures.NONE, new UndoneCalls(true));
+        ScopePolicy policy = new ScopePolicy(true, false, null, Signatures.NONE, new UndoneCalls(true));
         BranchContextFilter filter = new BranchContextFilter(
                 TestDefaults.incomingCalls(BANK, scope -> null, Withdrawal.NONE, policy), tickets, null);
         new StatusCheckFilter().doFilter(request, response, (in, out) -> {

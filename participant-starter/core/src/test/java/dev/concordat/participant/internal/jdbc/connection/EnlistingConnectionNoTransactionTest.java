@@ -38,7 +38,7 @@ class EnlistingConnectionNoTransactionTest {
 
     private static OutsideWrites outside(Mode mode) {
         return new OutsideWrites(
-                mode, new CallSites(List.of("dev.concordat.participant")), () -> 0, ContextlessWork.lenient());
+                mode, new CallSites(List.of("dev.concordat.participant")), () -> 0, ContextlessWork.rejecting());
     }
 
     @BeforeEach

@@ -28,7 +28,7 @@ class OutsideWritesTest {
 
     private static OutsideWrites ready(Mode mode) {
         OutsideWrites writes = new OutsideWrites(
-                mode, new CallSites(List.of("dev.concordat.participant")), () -> 0, ContextlessWork.lenient());
+                mode, new CallSites(List.of("dev.concordat.participant")), () -> 0, ContextlessWork.rejecting());
         writes.onApplicationReady();
         return writes;
     }
@@ -63,7 +63,8 @@ class OutsideWritesTest {
 
     @Test
     void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient()).onWrite(() -> false);
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.rejecting())
+                .onWrite(() -> false);
         ready(Mode.ALLOW).onWrite(() -> false);
 
         assertThat(warnings(output)).isZero();
@@ -115,7 +116,7 @@ class OutsideWritesTest {
     void sendsNoQueryDuringStartupOrWhenNothingIsLogged() throws SQLException {
         ScriptedDatabase server = new ScriptedDatabase("app");
 
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.lenient())
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0, ContextlessWork.rejecting())
                 .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> false);
         ready(Mode.REFUSE)
                 .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> false);
@@ -137,7 +138,7 @@ class OutsideWritesTest {
                 .hasSize(4)
                 .last()
                 .asString()
-                .contains("concordat.defaults=2027-3 (without concordat.strict=false) rejects");
+                .contains("Only concordat.threads.contextless-work=warn allows it");
     }
 
     @Test
@@ -150,7 +151,7 @@ class OutsideWritesTest {
                     server.getConnection(), PostgresTestSupport.driver(server.getConnection()), () -> inTask);
         }
 
-        assertThat(output).contains("concordat.defaults=2027-3 (without concordat.strict=false) rejects");
+        assertThat(output).contains("Only concordat.threads.contextless-work=warn allows it");
     }
 
     @Test
@@ -183,13 +184,13 @@ class OutsideWritesTest {
     }
 
     private static void writeWithoutApplicationCode(OutsideWrites writes, String transaction) throws Exception {
-        BooleanSupplier strictModeRejects = () -> false;
+        BooleanSupplier contextlessTask = () -> false;
         // A method reference leaves no frame of this class on the stack.
         Consumer<BooleanSupplier> flush = writes::onWrite;
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
             thread.execute(() -> TransactionSynchronizationManager.setCurrentTransactionName(transaction));
-            CompletableFuture.completedFuture(strictModeRejects)
+            CompletableFuture.completedFuture(contextlessTask)
                     .thenAcceptAsync(flush, thread)
                     .get();
         } finally {

@@ -8,7 +8,6 @@ import static org.mockito.Mockito.mock;
 import com.zaxxer.hikari.HikariConfig;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.verification.support.ClosedPort;
 import java.sql.Connection;
@@ -36,8 +35,7 @@ class StrayDataSourcesTest {
             new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere");
 
     private void check(String... excluded) {
-        new StrayDataSources(beans, new Exclusions(null, Set.of(excluded)), StrictMode.OFF)
-                .afterSingletonsInstantiated();
+        new StrayDataSources(beans, new Exclusions(null, Set.of(excluded))).afterSingletonsInstantiated();
     }
 
     @Test

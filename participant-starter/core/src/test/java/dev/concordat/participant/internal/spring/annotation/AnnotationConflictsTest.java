@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.CompletableFuture;
@@ -180,28 +179,25 @@ class AnnotationConflictsTest {
         "threeConflicts, ignores [timeout]",
         "tolerantRead, ignores [tolerateLostCalls]"
     })
-    void warnsOfAConflictAndRejectsItInStrictMode(String name, String problem, CapturedOutput output) {
-        start(Declarations.class, StrictMode.OFF);
-
-        assertThat(output.getAll().lines()).anyMatch(line -> line.contains(name) && line.contains(problem));
-        assertThatThrownBy(() -> start(Declarations.class, StrictMode.ON)).hasMessageContainingAll(name, problem);
+    void rejectsAConflict(String name, String problem) {
+        assertThatThrownBy(() -> start(Declarations.class)).hasMessageContainingAll(name, problem);
     }
 
     @Test
-    void strictModeStopsTheStartOnlyForAConflict() {
-        start(Usable.class, StrictMode.ON);
+    void stopsTheStartOnlyForAConflict() {
+        start(Usable.class);
 
-        assertThatThrownBy(() -> start(AnnotatedClass.class, StrictMode.ON)).hasMessageContaining("AnnotatedClass");
-        assertThatThrownBy(() -> start(ReactiveClass.class, StrictMode.ON))
+        assertThatThrownBy(() -> start(AnnotatedClass.class)).hasMessageContaining("AnnotatedClass");
+        assertThatThrownBy(() -> start(ReactiveClass.class))
                 .hasMessageContainingAll("returns a Flux", "customer is no property");
     }
 
     @Test
     void reportsAnIgnoredAnnotationUnlessASubtypeOverridesIt() {
-        start(Overriding.class, StrictMode.ON);
+        start(Overriding.class);
 
-        assertThatThrownBy(() -> start(AnnotatedTwice.class, StrictMode.ON)).hasMessageContaining("[idempotencyKey]");
-        assertThatThrownBy(() -> start(TwoInterfaces.class, StrictMode.ON)).hasMessageContaining("[idempotencyKey]");
+        assertThatThrownBy(() -> start(AnnotatedTwice.class)).hasMessageContaining("[idempotencyKey]");
+        assertThatThrownBy(() -> start(TwoInterfaces.class)).hasMessageContaining("[idempotencyKey]");
     }
 
     @GlobalTransactional(timeout = "30")
@@ -215,7 +211,7 @@ class AnnotationConflictsTest {
 
     @Test
     void onlyWarnsOfADurationWithoutAUnit(CapturedOutput output) {
-        start(Unitless.class, StrictMode.ON);
+        start(Unitless.class);
 
         assertThat(output.getAll())
                 .contains(
@@ -225,9 +221,9 @@ class AnnotationConflictsTest {
                 .doesNotContain("Unitless.clear");
     }
 
-    private static void start(Class<?> lazyBean, StrictMode mode) {
+    private static void start(Class<?> lazyBean) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerBeanDefinition("bean", new RootBeanDefinition(lazyBean));
-        new AnnotationVerifier(beans, mode, new StandardEnvironment()).afterSingletonsInstantiated();
+        new AnnotationVerifier(beans, new StandardEnvironment()).afterSingletonsInstantiated();
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.ToleratesRollback;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.participant.tcc.TccBranch;
 import jakarta.annotation.PostConstruct;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -28,8 +27,7 @@ class AnnotationPlacementTest {
             .withInitializer(context -> ((GenericApplicationContext) context)
                     .registerBean(
                             AnnotationVerifier.class,
-                            () -> new AnnotationVerifier(
-                                    context.getBeanFactory(), StrictMode.OFF, context.getEnvironment())));
+                            () -> new AnnotationVerifier(context.getBeanFactory(), context.getEnvironment())));
 
     static class FinalMethod {
         @GlobalTransactional

@@ -5,23 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Propagation;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.FactoryBean;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 
 /** Tests the beans whose definition hides their class, and the methods that only a definition makes a callback. */
-@ExtendWith(OutputCaptureExtension.class)
 class AnnotationVerifierTest {
 
     static class PrivateMethod implements Runnable {
@@ -127,39 +122,33 @@ class AnnotationVerifierTest {
         "initialized, without the proxy",
         "prototype, saga = true is ignored"
     })
-    void reportsABeanWhenItIsCreated(String name, String problem, CapturedOutput output) {
-        try (var lenient = start(HiddenClasses.class, StrictMode.OFF);
-                var strict = start(HiddenClasses.class, StrictMode.ON)) {
-            lenient.getBean(name);
+    void rejectsABeanWhenItIsCreated(String name, String problem) {
+        try (var context = start(HiddenClasses.class)) {
 
-            assertThat(output).contains(problem);
             for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> strict.getBean(name)).rootCause().hasMessageContaining(problem);
+                assertThatThrownBy(() -> context.getBean(name)).rootCause().hasMessageContaining(problem);
             }
         }
     }
 
     @Test
     void acceptsAPropertyThatOnlyTheBeansSubclassHas() {
-        try (var strict = start(HiddenClasses.class, StrictMode.ON)) {
-            assertThat(strict.getBean("child")).isInstanceOf(Child.class);
+        try (var context = start(HiddenClasses.class)) {
+            assertThat(context.getBean("child")).isInstanceOf(Child.class);
         }
     }
 
     @ParameterizedTest
     @ValueSource(classes = {InjectedProduct.class, InitMethod.class, Disposable.class, AnnotatedFactoryMethod.class})
-    void warnsAtStartupAndStopsItInStrictMode(Class<?> bean, CapturedOutput output) {
-        start(bean, StrictMode.OFF).close();
-
-        assertThat(output).contains("An annotation has no effect");
-        assertThatThrownBy(() -> start(bean, StrictMode.ON)).hasMessageContaining("has no effect on");
+    void stopsTheStartForAnAnnotationWithoutEffect(Class<?> bean) {
+        assertThatThrownBy(() -> start(bean)).hasMessageContaining("has no effect on");
     }
 
-    private static AnnotationConfigApplicationContext start(Class<?> bean, StrictMode mode) {
+    private static AnnotationConfigApplicationContext start(Class<?> bean) {
         var context = new AnnotationConfigApplicationContext();
         context.registerBean(
                 AnnotationVerifier.class,
-                () -> new AnnotationVerifier(context.getBeanFactory(), mode, context.getEnvironment()));
+                () -> new AnnotationVerifier(context.getBeanFactory(), context.getEnvironment()));
         context.register(bean);
         context.refresh();
         return context;

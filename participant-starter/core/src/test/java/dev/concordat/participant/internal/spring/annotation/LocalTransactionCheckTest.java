@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Transactional.TxType;
 import java.io.IOException;
@@ -41,7 +40,7 @@ class LocalTransactionCheckTest {
     static class Wiring {
         @Bean
         static AnnotationVerifier verifier(ConfigurableListableBeanFactory beans, Environment environment) {
-            return new AnnotationVerifier(beans, StrictMode.ON, environment);
+            return new AnnotationVerifier(beans, environment);
         }
     }
 
@@ -173,7 +172,7 @@ class LocalTransactionCheckTest {
     @ParameterizedTest
     @ValueSource(
             classes = {OnlyGlobal.class, ReadOnlyClass.class, SupportsClass.class, GlobalClass.class, Inheriting.class})
-    void warnsByDefaultEvenInStrictMode(Class<?> bean, CapturedOutput output) {
+    void warnsByDefault(Class<?> bean, CapturedOutput output) {
         assertStarts(withJpa.withBean(bean));
 
         assertThat(output)

@@ -65,15 +65,17 @@ class ParticipationReportTest {
     void logsTheEffectiveSettings(CapturedOutput output) {
         environment.setProperty("concordat.propagation.secrets", "a-secret");
         report();
-        environment.withProperty("concordat.defaults", "2027-2").setProperty("concordat.strict", "false");
+        environment
+                .withProperty("concordat.defaults", "2027-2")
+                .setProperty("concordat.threads.contextless-work", "warn");
         report();
 
         assertThat(output)
                 .contains(
-                        "defaults=none, singleTransaction=false, strict=false, missingTransactional=warn,"
+                        "defaults=none, singleTransaction=false, contextlessWork=reject, missingTransactional=warn,"
                                 + " paddedXaNames=false, acceptTickets=false, abortOnUndoneCall=false,"
                                 + " undeclaredSessionSettings=warn, mysqlDeadlockDetection=false, rocketmqOutbox=false",
-                        "defaults=2027-2, singleTransaction=true, strict=false, missingTransactional=reject,"
+                        "defaults=2027-2, singleTransaction=true, contextlessWork=warn, missingTransactional=reject,"
                                 + " paddedXaNames=true, acceptTickets=true, abortOnUndoneCall=true,"
                                 + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, rocketmqOutbox=true,"
                                 + " resetSettingsBetweenCalls=true")

@@ -35,7 +35,6 @@ class StarterSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "concordat.strict, true, 1",
         "concordat.defaults, '', 1",
         "concordat.single-transaction, '', 1",
         "concordat.defaults, 2027, 0",

@@ -43,7 +43,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @Timeout(60)
 class ExecutorPostProcessorTest {
 
-    private final ExecutorPostProcessor processor = new ExecutorPostProcessor(() -> Set.of("mine"), false);
+    private final ExecutorPostProcessor processor = new ExecutorPostProcessor(() -> Set.of("mine"));
     private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),

@@ -38,7 +38,7 @@ class SchedulersTest {
     }
 
     private void assertRejectsWrites(TaskScheduler scheduler) throws Exception {
-        new ExecutorPostProcessor(Set::of, false).postProcessAfterInitialization(scheduler, "scheduler");
+        new ExecutorPostProcessor(Set::of).postProcessAfterInitialization(scheduler, "scheduler");
         assertThat(strayed(scheduler)).as("its threads are there already").isEmpty();
         BranchScope.Binding binding = scope.bind();
         try {

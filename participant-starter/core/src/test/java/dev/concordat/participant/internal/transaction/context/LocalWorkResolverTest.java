@@ -10,21 +10,19 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 class LocalWorkResolverTest {
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void strictModeTakesNoPlainRepeatForTheRetryOfABranch(boolean strict) {
+    @Test
+    void takesNoPlainRepeatForTheRetryOfABranch() {
         BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
         BranchScope scope = TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 registry,
                 Duration.ofMinutes(5),
                 System::nanoTime);
-        scope.setPolicy(new ScopePolicy(strict, strict), false);
+
         LocalBranches local = registry.local();
         BranchScope.Binding binding = scope.bind();
         try {
@@ -34,7 +32,6 @@ class LocalWorkResolverTest {
             binding.close();
         }
 
-        assertThat(registry.sealForCompletion() instanceof CompletionIntent.Commit)
-                .isEqualTo(!strict);
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -30,18 +29,17 @@ class ContextlessWorkTest {
     }
 
     @Test
-    void beginReadsNoOtherStackOutsideStrictMode() {
-        ContextlessWork work = ContextlessWork.lenient();
+    void warnModeCountsABeginAndLetsItRun() {
+        ContextlessWork work = new ContextlessWork(ContextlessWork.Mode.WARN, true, new CallSites(List.of()));
 
         runTransactionThatSubmitsABegin(work);
 
-        assertThat(stackReads).hasValue(0);
-        assertThat(work.count()).isZero();
+        assertThat(work.count()).isOne();
     }
 
     @Test
-    void strictModeFindsTheSubmitterOfABeginOnItsStack() {
-        ContextlessWork work = new ContextlessWork(StrictMode.ON, true, new CallSites(List.of()));
+    void findsTheSubmitterOfABeginOnItsStack() {
+        ContextlessWork work = ContextlessWork.rejecting();
 
         assertThatThrownBy(() -> runTransactionThatSubmitsABegin(work))
                 .hasMessageContaining("a separate global transaction");
@@ -61,7 +59,7 @@ class ContextlessWorkTest {
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ofMinutes(5),
                 System::nanoTime);
-        scope.setPolicy(new ScopePolicy(work.isStrict(), false), false);
+
         try (BranchScope.Binding binding = scope.bind()) {
             CompletableFuture.runAsync(() -> work.checkBegin(), pool).join();
         }

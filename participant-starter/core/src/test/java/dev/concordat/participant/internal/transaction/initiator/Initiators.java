@@ -40,7 +40,7 @@ final class Initiators {
                 TransactionFeatures.of(features),
                 () -> managers,
                 ScopePolicy.DEFAULT,
-                ContextlessWork.lenient(),
+                ContextlessWork.rejecting(),
                 ApplicationRules.NONE);
     }
 }

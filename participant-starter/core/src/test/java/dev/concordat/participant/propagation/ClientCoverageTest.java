@@ -8,15 +8,12 @@ import dev.concordat.participant.internal.adapter.httpcomponents.HttpComponentsB
 import dev.concordat.participant.internal.adapter.jdkhttp.JdkClientBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.okhttp.OkHttpBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.springweb.RestClients;
-import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
@@ -37,18 +34,16 @@ import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.client.RestClient;
 
-/** Checks that in strict mode a client participates or is rejected. */
-class StrictClientsTest {
+/** Checks that a client participates or is rejected. */
+class ClientCoverageTest {
 
     @AutoClose
     private final ScriptedParticipant server = new ScriptedParticipant();
@@ -58,12 +53,7 @@ class StrictClientsTest {
 
     private final OkHttpPropagation okHttp = new OkHttpPropagation(transaction.calls);
     private final HttpComponentsBeanPostProcessor apacheBeans =
-            new HttpComponentsBeanPostProcessor(StrictMode.ON, () -> new HttpComponentsPropagation(transaction.calls));
-
-    @BeforeEach
-    void setStrict() {
-        transaction.calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
-    }
+            new HttpComponentsBeanPostProcessor(() -> new HttpComponentsPropagation(transaction.calls));
 
     @Test
     void aListedServerWithoutTheStarterAborts() throws Exception {
@@ -88,7 +78,7 @@ class StrictClientsTest {
 
     @Test
     void anOkHttpCallOfATaskWithoutAContextIsNotSent() {
-        transaction.calls.setContextlessWork(new ContextlessWork(StrictMode.ON, true, new CallSites(List.of())));
+
         okhttp3.Call call = okHttp.addTo(new OkHttpClient.Builder())
                 .build()
                 .newCall(new okhttp3.Request.Builder()
@@ -99,13 +89,13 @@ class StrictClientsTest {
 
         ForkJoinPool.commonPool().execute(task);
 
-        assertThatThrownBy(task::get).hasMessageContaining("rejects a call to");
+        assertThatThrownBy(task::get).hasMessageContaining("Rejected a call to");
         assertThat(server.requests).isEmpty();
     }
 
     @Test
     void aJdkClientBeanParticipates() throws Exception {
-        HttpClient client = (HttpClient) new JdkClientBeanPostProcessor(StrictMode.ON, () -> transaction.calls)
+        HttpClient client = (HttpClient) new JdkClientBeanPostProcessor(() -> transaction.calls)
                 .postProcessAfterInitialization(HttpClient.newHttpClient(), "client");
 
         client.send(
@@ -146,11 +136,11 @@ class StrictClientsTest {
     void beansThatCannotParticipateAreRejected() throws IOException {
         try (CloseableHttpClient minimal = HttpClients.createMinimal()) {
             assertThatThrownBy(() -> apacheBeans.postProcessAfterInitialization(minimal, "minimal"))
-                    .hasMessageContaining("rejects the bean 'minimal'");
+                    .hasMessageContaining("The bean 'minimal' is rejected");
         }
-        assertThatThrownBy(() -> new OkHttpBeanPostProcessor(StrictMode.ON, () -> okHttp)
+        assertThatThrownBy(() -> new OkHttpBeanPostProcessor(() -> okHttp)
                         .postProcessAfterInitialization(new OkHttpClient() {}, "subclass"))
-                .hasMessageContaining("rejects the bean 'subclass'");
+                .hasMessageContaining("The bean 'subclass' is rejected");
     }
 
     @Test
@@ -192,16 +182,16 @@ class StrictClientsTest {
                     }
                 });
 
-        assertThat(failure.join()).hasMessageContaining("rejects the WebSocket");
+        assertThat(failure.join()).hasMessageContaining("Rejected the WebSocket");
         assertThat(server.requests).isEmpty();
     }
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void rejectionIsAlsoLoggedForAFutureThatIsNeverRead(CapturedOutput output) {
-        ContextlessWork work = new ContextlessWork(StrictMode.ON, true, new CallSites(List.of()));
+        ContextlessWork work = ContextlessWork.rejecting();
 
-        assertThatThrownBy(() -> work.report("a write", null)).hasMessageContaining("rejects a write");
+        assertThatThrownBy(() -> work.report("a write", null)).hasMessageContaining("Rejected a write");
         assertThat(output).contains("Rejected the work of a task");
     }
 }

@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.internal.transaction.guard.StrictMode;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
@@ -38,15 +37,15 @@ import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 
 /**
- * Measures what strict mode adds to a local transaction, and Reactor's context propagation to a pipeline, in CPU time of the
+ * Measures what the search for a lost context adds to a local transaction, and Reactor's context propagation to a pipeline, in CPU time of the
  * calling thread. Short rounds with and without alternate, and the result is the median of their ratios.
  */
-class StrictModeBenchmark {
+class DetectionBenchmark {
 
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("benchmark.warm", 20));
     private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("benchmark.seconds", 20));
 
-    private final Report report = new Report("strict-mode");
+    private final Report report = new Report("detection");
 
     @Test
     void localTransaction() {
@@ -58,14 +57,14 @@ class StrictModeBenchmark {
             pool.setPassword(database.password());
             pool.setConnectionInitSql("set synchronous_commit = off");
             new JdbcTemplate(pool).execute("create table entry (amount int)");
-            Runnable lenient = insert(pool, StrictMode.OFF);
-            Runnable strict = insert(pool, StrictMode.ON);
-
-            compare("Local transaction in strict mode", () -> micros(lenient, 100), () -> micros(strict, 100), 1);
+            // While no global transaction is open, this mode does not search.
+            Runnable without = insert(pool, ContextlessWork.Mode.WARN);
+            Runnable with = insert(pool, ContextlessWork.Mode.REJECT);
+            compare("Local transaction with the search", () -> micros(without, 100), () -> micros(with, 100), 1);
         }
     }
 
-    private static Runnable insert(DataSource pool, StrictMode mode) {
+    private static Runnable insert(DataSource pool, ContextlessWork.Mode mode) {
         CallSites sites = new CallSites(List.of());
         OutsideWrites writes = new OutsideWrites(
                 OutsideWrites.Mode.ALLOW, sites, System::nanoTime, new ContextlessWork(mode, true, sites));
