@@ -28,15 +28,13 @@ public record Build(Path tree) {
         return new Build(Path.of(tree));
     }
 
-    /** Returns the value of {@code concordat.defaults} that this version's README recommends. */
-    public String recommendedDefaults() throws IOException {
+    /** Returns {@code concordat.defaults} as a property if this version's README sets it, as a baseline's may. */
+    public List<String> defaultsOfReadme() throws IOException {
         return Pattern.compile("concordat\\.defaults: (\\S+)")
                 .matcher(Files.readString(tree.resolve("README.md")))
                 .results()
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException(tree + " has no concordat.defaults. Use 0.8.0 or newer"))
-                .group(1);
+                .map(found -> "concordat.defaults=" + found.group(1))
+                .toList();
     }
 
     Path coordinator() {

@@ -102,9 +102,9 @@ final class Deployment implements AutoCloseable {
                 List<String> clientOptions = Stream.of(
                                 List.of(
                                         "concordat.coordinator.urls=" + nodes.urls(),
-                                        "concordat.defaults=" + variant.build().recommendedDefaults(),
                                         "concordat.propagation.hosts=127.0.0.1",
                                         "concordat.propagation.secrets=" + UUID.randomUUID()),
+                                variant.build().defaultsOfReadme(),
                                 EXTRA_PROPERTIES)
                         .flatMap(List::stream)
                         .map(property -> "-D" + property)
