@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,9 +31,6 @@ final class DocsRenderer {
     /** The folders whose pages are also served by their file names alone, which alerts and the console link to. */
     private static final List<String> FOLDERS =
             List.of("start", "concepts", "using", "features", "integrations", "operating", "reference", "internals");
-
-    /** The pages that a release has served and that are now part of another. */
-    private static final Map<String, String> MERGED = Map.of("rules.md", "protocol.md");
 
     private static final Pattern PATH = Pattern.compile("([a-z]+/)?([a-z0-9-]+|README)\\.md");
     private static final List<Extension> EXTENSIONS =
@@ -74,8 +70,7 @@ final class DocsRenderer {
 
     /** Returns the page with the given path below {@code docs}, or with the given file name; empty if there is none. */
     Optional<Page> page(String name) {
-        String current = MERGED.getOrDefault(name, name);
-        return Stream.concat(Stream.of(current), FOLDERS.stream().map(folder -> folder + "/" + current))
+        return Stream.concat(Stream.of(name), FOLDERS.stream().map(folder -> folder + "/" + name))
                 .flatMap(path -> read(path).map(document -> render(document, path)).stream())
                 .findFirst();
     }

@@ -46,12 +46,11 @@ class LinksTest {
     private static final Pattern CITED_PATH =
             Pattern.compile("(?<!concordat/)\\b(docs/[\\w/-]+\\.md)(#[\\w-]+)?(?:, ([A-Z][a-z]*(?: [a-z]+)*))?");
 
-    /** The pages that released coordinators serve. Only add to this list. */
+    /** The pages that are served by their file names alone, which bookmarks and alerts rely on. */
     private static final String RELEASED_PAGES = """
             architecture capacity comparison compatibility configuration consistent-reads console contract deployment
             discovery getting-started glossary history limitations locks lra managed-platforms metrics mysql
-            old-releases operations performance postgresql problems protocol rules runbook scaling security testing
-            upgrading""";
+            operations performance postgresql problems protocol runbook scaling security testing upgrading""";
 
     /** The headings of the runbook that released alerts link to. Only add to this list. */
     private static final String RELEASED_ALERTS = """

@@ -62,7 +62,7 @@ class CitationTest {
     private static final List<String> PAGES_WITH_CLAIMS = List.of(
             "concepts/differences.md",
             "features/messages.md",
-            "reference/older-settings.md",
+            "features/sagas.md",
             "using/early-prepare.md",
             "using/events-and-caches.md",
             "using/independent-transactions.md");

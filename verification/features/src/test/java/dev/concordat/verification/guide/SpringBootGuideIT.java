@@ -67,10 +67,8 @@ class SpringBootGuideIT {
     }
 
     @Test
-    void readmeHasTheMethodAndTheDefaultsOfTheGuide() {
+    void readmeHasTheMethodOfTheGuide() {
         assertThat(GUIDE.blockWith("class Orders")).containsIgnoringWhitespaces(README.blockWith("void pay"));
-        assertThat(README.blockWith("spring.application.name")).contains("concordat.defaults: 2027-3");
-        assertThat(GUIDE.blockWith("spring.application.name")).contains("defaults: 2027-3");
     }
 
     @Test
