@@ -2,6 +2,7 @@ package dev.concordat.coordinator.config;
 
 import dev.concordat.protocol.internal.settings.EditDistance;
 import dev.concordat.protocol.internal.settings.SettingFinding;
+import dev.concordat.protocol.internal.settings.SettingFinding.Severity;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
 import java.util.Comparator;
 import java.util.List;
@@ -105,7 +106,10 @@ final class KnownProperties {
             nearest = nearest.replace("*", name.getElement(BUNDLE_NAME_INDEX, ConfigurationPropertyName.Form.ORIGINAL));
         }
         return new SettingFinding(
-                name.toString(), "there is no such property", "Did you mean " + nearest, !isEnvironment(source));
+                name.toString(),
+                "there is no such property",
+                "Did you mean " + nearest,
+                Severity.fatalIf(!isEnvironment(source)));
     }
 
     private static void report(SettingFinding finding) {

@@ -4,15 +4,12 @@ import static dev.concordat.participant.statements.StatementsService.add;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -37,41 +34,28 @@ abstract class PostgresTenantsContract extends TenantsContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, ''", "false, app.tenant"})
-    void localSettingDoesNotReachTheNextCall(boolean resets, String declared) throws Exception {
-        usePool(declared.isEmpty() ? Set.of() : Set.of(declared), resets);
+    @ValueSource(strings = {"", "app.tenant"})
+    void localSettingDoesNotReachTheNextCall(String declared) throws Exception {
+        usePool(declared.isEmpty() ? Set.of() : Set.of(declared));
         caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED))));
         caller.call(() -> assertThat(tenantOf(jdbc)).isEmpty());
     }
 
     @Test
-    void settingAndRoleReachLaterCallsUnlessTheyAreReset() throws Exception {
-        usePool(Set.of(), false);
+    void settingAndRoleDoNotReachLaterCalls() throws Exception {
+        usePool(Set.of());
         caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED) + "; set local role pg_database_owner")));
 
         caller.call(() -> {
-            assertThat(tenantOf(jdbc)).isEqualTo(RED);
-            assertThat(jdbc.queryForObject("select current_user", String.class)).isEqualTo("pg_database_owner");
+            assertThat(tenantOf(jdbc)).isEmpty();
+            assertThat(jdbc.queryForObject("select current_user", String.class)).isNotEqualTo("pg_database_owner");
         });
-    }
-
-    @Test
-    void settingWithoutALocalTransactionReachesLaterCallsUnlessTheyAreReset() throws Exception {
-        usePool(Set.of(), false);
-        caller.call(() -> {
-            jdbc.queryForList("select set_config('app.tenant', ?, false)", RED);
-            write("a");
-        });
-        caller.call(() -> write("b"));
-        caller.commit();
-
-        assertThat(service.committed("main")).containsExactly("a" + RED, "b" + RED);
     }
 
     @ParameterizedTest
-    @CsvSource({"false, app.other, true", "false, app.tenant, false", "true, app.other, false"})
-    void callThatOnlySetsAValueLeavesItToLaterCalls(boolean resets, String declared, boolean reaches) throws Exception {
-        usePool(Set.of(declared), resets);
+    @ValueSource(strings = {"app.other", "app.tenant"})
+    void callThatOnlySetsAValueKeepsItFromLaterCalls(String declared) throws Exception {
+        usePool(Set.of(declared));
         for (String value : new String[] {RED, BLUE}) {
             caller.call(() -> setConfig(value));
             assertThatThrownBy(() -> caller.call(() -> {
@@ -79,7 +63,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
                         throw new IllegalStateException("failed");
                     }))
                     .hasMessage("failed");
-            caller.call(() -> assertThat(tenantOf(jdbc)).isEqualTo(reaches ? value : ""));
+            caller.call(() -> assertThat(tenantOf(jdbc)).isEmpty());
         }
         caller.call(() -> add(jdbc, "a"));
         caller.commit();
@@ -89,9 +73,9 @@ abstract class PostgresTenantsContract extends TenantsContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false", "false, true", "true, false"})
-    void builtInSettingReachesLaterCallsUnlessTheyAreReset(boolean resets, boolean alreadyHeld) throws Exception {
-        usePool(Set.of(), resets);
+    @ValueSource(booleans = {false, true})
+    void builtInSettingDoesNotReachLaterCalls(boolean alreadyHeld) throws Exception {
+        usePool(Set.of());
         String original = jdbc.queryForObject("show timezone", String.class);
         if (alreadyHeld) {
             caller.call(() -> add(jdbc, "a"));
@@ -99,7 +83,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
         for (String zone : new String[] {"Asia/Tokyo", "America/Lima"}) {
             caller.call(() -> jdbc.queryForList("select set_config('timezone', ?, false)", zone));
             caller.call(() -> assertThat(jdbc.queryForObject("show timezone", String.class))
-                    .isEqualTo(resets ? original : zone));
+                    .isEqualTo(original));
         }
         caller.call(() -> add(jdbc, "b"));
         caller.commit();
@@ -110,22 +94,12 @@ abstract class PostgresTenantsContract extends TenantsContract {
     @ParameterizedTest
     @CsvSource({"search_path, second", "role, pg_database_owner"})
     void callThatOnlySetsItsSchemaOrRoleKeepsItFromLaterCalls(String name, String value) throws Exception {
-        usePool(Set.of(), false);
+        usePool(Set.of());
         caller.call(() -> add(jdbc, "a"));
         caller.call(() -> jdbc.queryForList("select set_config(?, ?, false)", name, value));
 
         caller.call(() ->
                 assertThat(jdbc.queryForObject("show " + name, String.class)).isNotEqualTo(value));
-    }
-
-    @Test
-    void valueReachesLaterCallsAlthoughAWrapperResetsItsTenant() throws Exception {
-        use(wrap(Way.SET, new EnlistingDataSource(service.mainPool, declaring(Set.of(), false))));
-
-        caller.call(() -> jdbc.queryForList("select set_config('timezone', 'Asia/Tokyo', false)"));
-
-        caller.call(() ->
-                assertThat(jdbc.queryForObject("show timezone", String.class)).isEqualTo("Asia/Tokyo"));
     }
 
     /** The wrapper's reset reaches another session than the held one. */
@@ -141,17 +115,6 @@ abstract class PostgresTenantsContract extends TenantsContract {
         assertThat(service.queryEachSession("show timezone")).doesNotContain("Asia/Tokyo");
     }
 
-    @Test
-    void valueThatCannotReachLaterCallsPreventsTheCommit() throws Exception {
-        usePool(Set.of(), false);
-        var late = service.new Caller(true, PrepareMode.ON_REQUEST, Duration.ZERO);
-
-        assertThat(late.call(() -> setConfig(RED)).rollbackCause())
-                .get()
-                .asString()
-                .contains("a setting could not join", "timed out");
-    }
-
     private void setConfig(String value) {
         jdbc.queryForList("select set_config('app.tenant', ?, false)", value);
     }
@@ -159,7 +122,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
     @ParameterizedTest
     @ValueSource(strings = {"select 1", "set local app.tenant = 'other'"})
     void localSettingSurvivesACallBack(String ofCallBack) throws Exception {
-        usePool(Set.of(), true);
+        usePool(Set.of());
         caller.call(() -> {
             as(RED, () -> jdbc.execute(setLocal(RED)));
             caller.call(new BranchId("1.1.1"), () -> as(BLUE, () -> jdbc.execute(ofCallBack)));
@@ -168,16 +131,15 @@ abstract class PostgresTenantsContract extends TenantsContract {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void deferredTriggerSeesTheLastSettingThatWasKept(boolean resets) throws Exception {
+    @Test
+    void deferredTriggerSeesTheLastSettingThatWasKept() throws Exception {
         service.plain("main").execute("""
                 drop table if exists audited; create table audited (n int);
                 create or replace function audit() returns trigger language plpgsql as
                   $$begin insert into item (name) values (current_setting('app.tenant')); return null; end$$;
                 create constraint trigger late after insert on audited initially deferred for each row execute function audit()
                 """);
-        usePool(Set.of(), resets);
+        usePool(Set.of());
         caller.call(() -> as(RED, () -> jdbc.execute(setLocal(RED) + "; insert into audited values (1)")));
         caller.call(() -> add(jdbc, "a"));
         assertThatThrownBy(() -> caller.call(() -> as(BLUE, () -> {
@@ -233,8 +195,9 @@ abstract class PostgresTenantsContract extends TenantsContract {
         check(Mode.REJECT, Set.of(), wrap(Way.SET, service.dataSource("main")));
         check(Mode.ALLOW, Set.of(), hiding);
         assertThat(output).doesNotContain(SessionSettingsProperties.NAMES);
-        check(Mode.WARN, Set.of(), hiding);
-        assertThat(output).contains(SessionSettingsProperties.NAMES + "=app.tenant");
+        assertThatThrownBy(() -> check(Mode.REJECT, Set.of(), hiding))
+                .isInstanceOfSatisfying(InvalidSettingException.class, failure -> assertThat(failure.remedy())
+                        .contains(SessionSettingsProperties.NAMES + "=app.tenant"));
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of("app.misspelt"), hiding))
                 .isInstanceOf(InvalidSettingException.class);
 
@@ -242,13 +205,9 @@ abstract class PostgresTenantsContract extends TenantsContract {
         check(Mode.REJECT, Set.of("app.tenant"), advised);
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of(), new LazyConnectionDataSourceProxy(advised)))
                 .hasMessageContaining("is behind an aspect");
-        assertThat(output).doesNotContain("If the aspect sets none");
-        new SessionSettingsCheck(new SessionSettingsProperties(Set.of(), Mode.REJECT, false, true))
-                .check("source", advised);
-        assertThat(output).contains("If the aspect sets none");
     }
 
     private static void check(Mode mode, Set<String> declared, DataSource source) {
-        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode, true, true)).check("source", source);
+        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode)).check("source", source);
     }
 }

@@ -161,8 +161,7 @@ abstract class TenantsContract {
     @EnumSource(names = {"SET", "SCHEMA", "JDBC"})
     void eachCallRunsAsTheTenantThatAnAspectChooses(Way way) throws Exception {
         boolean bySchema = way != Way.SET;
-        use(new EnlistingDataSource(
-                advise(way), declaring(bySchema ? Set.of() : Set.of("app.tenant", "@tenant"), true)));
+        use(new EnlistingDataSource(advise(way), declaring(bySchema ? Set.of() : Set.of("app.tenant", "@tenant"))));
         // InnoDB locks the gaps around equal keys that earlier cases have deleted.
         service.plain("main").execute("truncate table item");
 
@@ -368,13 +367,13 @@ abstract class TenantsContract {
         return use(
                 pool.equals("declared")
                         ? new EnlistingDataSource(
-                                wrap(way, service.mainPool), declaring(Set.of("app.tenant", "@tenant"), true))
+                                wrap(way, service.mainPool), declaring(Set.of("app.tenant", "@tenant")))
                         : wrap(way, service.dataSource(pool)));
     }
 
     /** Uses the main pool without a wrapper. */
-    void usePool(Set<String> declared, boolean resetsBetweenCalls) {
-        use(new EnlistingDataSource(service.mainPool, declaring(declared, resetsBetweenCalls)));
+    void usePool(Set<String> declared) {
+        use(new EnlistingDataSource(service.mainPool, declaring(declared)));
     }
 
     DataSource use(DataSource source) {
@@ -383,14 +382,14 @@ abstract class TenantsContract {
         return source;
     }
 
-    BranchEnlistment declaring(Set<String> names, boolean resetsBetweenCalls) {
+    BranchEnlistment declaring(Set<String> names) {
         return new BranchEnlistment(
                         () -> service.bean(BranchSettings.class),
                         () -> service.bean(Databases.class),
                         () -> service.bean(DeferredCallbacks.class),
                         () -> service.bean(OutsideWrites.class),
                         IndependentPackagesProperties.read(new StandardEnvironment()))
-                .declareSettings(names, resetsBetweenCalls);
+                .declareSettings(names);
     }
 
     /** Returns the main pool behind an aspect that chooses the tenant. */

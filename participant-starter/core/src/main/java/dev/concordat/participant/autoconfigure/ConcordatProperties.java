@@ -75,20 +75,16 @@ public record ConcordatProperties(
      * @param dataSource Bean name of the only DataSource that participates. By default, all that are not excluded do.
      * @param excludedDataSources Names of DataSource beans, or beans that hold a DataSource, that do not participate.
      *     Their writes are not atomic.
-     * @param migrate Superseded by initialize-schema. The value false means never.
      * @param initializeSchema Whether to create the starter's tables: always or never. The value embedded means
      *     never.
      * @param lockTimeout Lock timeout inside a branch, unless the session sets one. Use 0 for no timeout.
-     * @param allowAutoCommitWrites Whether to allow writes outside a local transaction during a global one. Such writes
-     *     are not atomic.
      * @param slotReserve Number of free prepared-transaction slots at which new branches are rejected.
      * @param slotWait Maximum wait for a prepared-transaction slot before the call fails with 503.
-     * @param prepare Prepare mode of this service: on-return follows the initiator, and on-request keeps the local
-     *     transaction open for later calls, even if the initiator has selected on-return.
      * @param maxHeld Maximum open conversations per database on this instance. Further ones wait. Defaults to half
      *     the connection pool, plus a reserve for transactions that hold a connection elsewhere. Never exceeds the
      *     pool size minus one.
-     * @param drain Maximum time that a graceful shutdown waits for open conversations and prepared branches.
+     * @param drain Maximum time that a graceful shutdown waits for open conversations and prepared branches. If it
+     *     is not set, conversations get spring.lifecycle.timeout-per-shutdown-phase, unless server.shutdown is immediate.
      * @param leaseTtl Lifetime of this instance's registration.
      * @param leaseInterval Interval at which the registration is renewed.
      * @param maxSilence Time without a successful registration after which new branches are rejected. Use 0 to never
@@ -102,22 +98,19 @@ public record ConcordatProperties(
             @Nullable String tokenFile,
             @Nullable String dataSource,
             @DefaultValue Set<String> excludedDataSources,
-            @DefaultValue("true") boolean migrate,
             @DefaultValue("always") DatabaseInitializationMode initializeSchema,
             @DefaultValue("10s") Duration lockTimeout,
-            @DefaultValue("false") boolean allowAutoCommitWrites,
             @DefaultValue("2") int slotReserve,
             @DefaultValue("500ms") Duration slotWait,
-            @DefaultValue("on-return") PrepareMode prepare,
             @Nullable Integer maxHeld,
             @DefaultValue("5s") Duration drain,
             @DefaultValue("15s") Duration leaseTtl,
             @DefaultValue("5s") Duration leaseInterval,
             @DefaultValue("30s") Duration maxSilence) {
 
-        /** Whether both {@code migrate} and {@code initializeSchema} let the starter create its tables. */
+        /** Whether the starter creates its tables. */
         boolean createsSchema() {
-            return migrate && initializeSchema == DatabaseInitializationMode.ALWAYS;
+            return initializeSchema == DatabaseInitializationMode.ALWAYS;
         }
     }
 

@@ -23,9 +23,7 @@ import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycl
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
 import dev.concordat.participant.internal.spring.properties.DeadlockProperties;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
-import dev.concordat.participant.internal.spring.properties.ProcedureProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
-import dev.concordat.participant.internal.spring.properties.XaNameProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
@@ -73,7 +71,7 @@ class ParticipantAutoConfiguration {
                                 callbacks::getObject,
                                 outsideWrites::getObject,
                                 IndependentPackagesProperties.read(environment))
-                        .declareSettings(session.sessionSettings(), session.resetSettingsBetweenCalls())
+                        .declareSettings(session.sessionSettings())
                         .ruleOutUndeclaredSettings(
                                 session.undeclaredSessionSettings() == SessionSettingsProperties.Mode.NONE),
                 enlistmentStatus);
@@ -87,16 +85,8 @@ class ParticipantAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    BranchSettings concordatBranchSettings(
-            ConcordatProperties properties, Identity identity, WaitReporter waits, Environment environment) {
-        return new BranchSettings(
-                identity.owner(),
-                properties.participant().lockTimeout(),
-                properties.participant().allowAutoCommitWrites(),
-                properties.participant().prepare(),
-                waits,
-                XaNameProperties.isSet(environment),
-                ProcedureProperties.isSet(environment));
+    BranchSettings concordatBranchSettings(ConcordatProperties properties, Identity identity, WaitReporter waits) {
+        return new BranchSettings(identity.owner(), properties.participant().lockTimeout(), waits);
     }
 
     @Bean
@@ -168,8 +158,7 @@ class ParticipantAutoConfiguration {
                         properties.phaseTwo().poolSize(),
                         properties.phaseTwo().patience().dividedBy(2),
                         slots,
-                        properties.participant().maxSilence(),
-                        XaNameProperties.isSet(environment)));
+                        properties.participant().maxSilence()));
         dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
         dataSources.setFencePostponement(start::shouldPostponeFence);
         dataSources.setSourceCheck(new SessionSettingsCheck(SessionSettingsProperties.read(environment))::check);

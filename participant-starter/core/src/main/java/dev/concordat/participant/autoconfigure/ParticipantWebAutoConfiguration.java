@@ -80,7 +80,7 @@ class ParticipantWebAutoConfiguration {
         TicketCalls tickets = new TicketCalls(
                 identity.participant(),
                 clusters.getObject(),
-                SignatureProperties.read(environment).allowsTickets());
+                SignatureProperties.read(environment).acceptTickets());
         return registration(new BranchContextFilter(calls.getObject(), tickets, tls), FILTER_ORDER);
     }
 

@@ -13,7 +13,6 @@ import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycl
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.resource.DefaultResource;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceProperties;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.internal.transaction.resource.ScopeEnlister;
@@ -26,7 +25,6 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -35,22 +33,18 @@ import org.springframework.util.function.SingletonSupplier;
 /** Configures what a participant needs whatever its resources are: enlistment, routing, phase two and delivery. */
 @Configuration(proxyBeanMethods = false)
 @Import(DeliveryConfiguration.class)
-@EnableConfigurationProperties(ResourceProperties.class)
 class ResourceConfiguration {
 
     @Bean
     ResourceRegistry concordatResourceRegistry(
-            ListableBeanFactory beans,
-            ObjectProvider<Databases> jdbc,
-            ObjectProvider<Clusters> clusters,
-            ResourceProperties properties) {
+            ListableBeanFactory beans, ObjectProvider<Databases> jdbc, ObjectProvider<Clusters> clusters) {
         DefaultResource databases = Optional.ofNullable(jdbc.getIfAvailable())
                 .map(Databases::resource)
                 .orElse(null);
         return new ResourceRegistry(
                 databases,
                 () -> beans.getBeansOfType(ParticipantResource.class).values(),
-                new StoredKeys(SingletonSupplier.of(clusters::getObject)::obtain, properties.omitDefaultCluster()));
+                new StoredKeys(SingletonSupplier.of(clusters::getObject)::obtain));
     }
 
     /** Creates lazy resource beans too, because their prepared branches must be finished even if they are never used. */
@@ -79,14 +73,12 @@ class ResourceConfiguration {
     Enlister concordatEnlister(
             ObjectProvider<ResourceRegistry> resources,
             ObjectProvider<CoordinatorContact> contact,
-            ContextlessWork contextless,
-            ResourceProperties properties) {
+            ContextlessWork contextless) {
         SingletonSupplier<ResourceRegistry> registry = SingletonSupplier.of(resources::getObject);
         SingletonSupplier<CoordinatorContact> coordinators = SingletonSupplier.of(contact::getObject);
         return new ScopeEnlister(
                 name -> registry.obtain().contains(name),
                 scope -> coordinators.obtain().refusal(scope),
-                properties.omitDefaultCluster(),
                 contextless);
     }
 

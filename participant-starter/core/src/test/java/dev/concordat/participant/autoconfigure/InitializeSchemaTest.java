@@ -16,11 +16,9 @@ class InitializeSchemaTest {
     }
 
     @Test
-    void createsTheFenceUnlessEitherPropertySwitchesThatOff() {
+    void createsTheFenceUnlessThePropertySwitchesThatOff() {
         assertThat(createsSchema(Map.of())).isTrue();
         assertThat(createsSchema(Map.of("concordat.participant.initialize-schema", "never")))
-                .isFalse();
-        assertThat(createsSchema(Map.of("concordat.participant.migrate", "false")))
                 .isFalse();
     }
 }

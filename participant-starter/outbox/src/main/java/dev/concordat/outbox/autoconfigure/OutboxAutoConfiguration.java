@@ -83,7 +83,7 @@ class OutboxAutoConfiguration {
                                 .toList(),
                 hook.getIfAvailable(() -> RelayHook.NONE)
                         .owner(identity.participant().value()),
-                participant.migrate() && participant.initializeSchema() == DatabaseInitializationMode.ALWAYS);
+                participant.initializeSchema() == DatabaseInitializationMode.ALWAYS);
     }
 
     @Bean

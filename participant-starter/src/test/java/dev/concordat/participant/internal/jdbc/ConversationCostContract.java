@@ -180,8 +180,7 @@ public abstract class ConversationCostContract {
         DataSourceRegistry registry = mock();
         List<DatabaseEntry> entries = List.of(new DatabaseEntry(mock(), database(), mock()));
         when(registry.entries()).thenReturn(entries);
-        return new JdbcHolderLocator(
-                JdbcFixture.OWNER.participant(), PrepareMode.ON_RETURN, () -> registry, () -> mock());
+        return new JdbcHolderLocator(JdbcFixture.OWNER.participant(), () -> registry, () -> mock());
     }
 
     private int call(HolderLocator locator, BranchKey key, int number, @Nullable HolderList list) {

@@ -49,7 +49,6 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
             ConfigurableEnvironment environment = context.getEnvironment();
             Map<String, Object> properties = new HashMap<>();
             properties.put("concordat.enabled", "true");
-            properties.put("concordat.participant.delivery", "auto");
             properties.put("concordat.coordinator.service", "");
             environment.getPropertySources().addFirst(new MapPropertySource("concordatTest", properties));
             environment.getPropertySources().addLast(defaultName(environment));

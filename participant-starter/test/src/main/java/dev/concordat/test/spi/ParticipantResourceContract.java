@@ -49,8 +49,7 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private static final int CONCURRENT_COMMITS = 4;
     private static final TransactionIds IDS = new TransactionIds(InstantSource.system());
 
-    private final Enlister enlister =
-            new ScopeEnlister(name -> true, transaction -> null, false, ContextlessWork.rejecting());
+    private final Enlister enlister = new ScopeEnlister(name -> true, transaction -> null, ContextlessWork.rejecting());
     private final TransactionId transaction = IDS.next();
     private final String item = UUID.randomUUID().toString();
 

@@ -6,6 +6,23 @@ package dev.concordat.protocol.internal.settings;
  * @param key as it was written
  * @param problem a clause without a full stop
  * @param remedy a sentence without a full stop
- * @param fatal whether the process must not start; otherwise it logs a warning
  */
-public record SettingFinding(String key, String problem, String remedy, boolean fatal) {}
+public record SettingFinding(String key, String problem, String remedy, Severity severity) {
+
+    /** What the process does about a finding. */
+    public enum Severity {
+        /** The key is a removed property whose value asks for the present behaviour. */
+        REDUNDANT,
+        WARNING,
+        /** The process must not start. */
+        FATAL;
+
+        public static Severity fatalIf(boolean fatal) {
+            return fatal ? FATAL : WARNING;
+        }
+    }
+
+    public boolean fatal() {
+        return severity == Severity.FATAL;
+    }
+}

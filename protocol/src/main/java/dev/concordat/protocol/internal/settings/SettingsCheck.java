@@ -1,6 +1,7 @@
 package dev.concordat.protocol.internal.settings;
 
 import dev.concordat.protocol.internal.UserInput;
+import dev.concordat.protocol.internal.settings.SettingFinding.Severity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -32,6 +34,7 @@ public final class SettingsCheck {
     private static final Pattern INDEX = Pattern.compile("[0-9]*");
 
     private final List<Setting> settings;
+    private final List<Setting> removed;
     private final ConfigurableEnvironment environment;
     private final Predicate<String> critical;
     private final boolean strict;
@@ -41,7 +44,9 @@ public final class SettingsCheck {
 
     private SettingsCheck(
             List<Setting> settings, ConfigurableEnvironment environment, Predicate<String> critical, boolean strict) {
-        this.settings = settings;
+        this.settings =
+                settings.stream().filter(setting -> !setting.isRemoved()).toList();
+        this.removed = settings.stream().filter(Setting::isRemoved).toList();
         this.environment = environment;
         this.critical = critical;
         this.strict = strict;
@@ -60,9 +65,9 @@ public final class SettingsCheck {
         if (settings.stream().noneMatch(setting -> setting.name().equals(PREFIX + ".cluster-id"))) {
             return List.of(new SettingFinding(
                     PREFIX,
-                    "misspelt properties cannot be detected, because Concordat's configuration metadata is missing",
+                    "misspelt and removed properties cannot be detected, because Concordat's configuration metadata is missing",
                     "Keep " + SettingMetadata.FILE + " of Concordat's jars when you repackage them",
-                    false));
+                    Severity.WARNING));
         }
         return new SettingsCheck(settings, environment, critical, strict).run();
     }
@@ -85,6 +90,7 @@ public final class SettingsCheck {
     private List<SettingFinding> run() {
         SettingSources sources = new SettingSources(environment);
         List<SettingFinding> findings = new ArrayList<>();
+        removed.forEach(setting -> RemovedSetting.check(setting, environment).ifPresent(findings::add));
         List<SettingEntry> unbound = new ArrayList<>();
         for (SettingEntry entry :
                 sources.entries().stream().filter(this::isConcordatKey).toList()) {
@@ -97,6 +103,7 @@ public final class SettingsCheck {
         }
         Set<String> referenced = unbound.isEmpty() ? Set.of() : sources.referenced();
         unbound.stream()
+                .filter(entry -> removed.stream().noneMatch(setting -> isBound(entry, setting)))
                 .filter(entry ->
                         !isEmptyGroup(entry) && !entry.isServiceLink() && !isUsedByPlaceholder(entry, referenced))
                 .forEach(entry -> findings.add(unknown(entry)));
@@ -141,7 +148,7 @@ public final class SettingsCheck {
                         setting.name(),
                         "it is set both as one value and as a list, so the list is ignored",
                         "Remove one of the two",
-                        strict))
+                        Severity.fatalIf(strict)))
                 : Optional.empty();
     }
 
@@ -151,7 +158,7 @@ public final class SettingsCheck {
                     setting.name(),
                     "the quotes around its value are part of the value",
                     "Leave them out in properties files and environment files",
-                    false));
+                    Severity.WARNING));
         }
         return setting.isDuration()
                 ? UnitlessDuration.check(setting, UserInput.trim(environment.resolvePlaceholders(value)))
@@ -170,14 +177,14 @@ public final class SettingsCheck {
                         setting.name(),
                         "its value '" + value + "' is ignored, so the default applies",
                         "Write exactly true or false, without blanks",
-                        false));
+                        Severity.WARNING));
     }
 
     /** A YAML block whose lines are all commented out. */
     private boolean isEmptyGroup(SettingEntry entry) {
         String group = Setting.normalize(entry.key());
         return entry.value().get().isEmpty()
-                && settings.stream()
+                && Stream.concat(settings.stream(), removed.stream())
                         .map(setting ->
                                 setting.name().substring(0, setting.name().lastIndexOf('.')))
                         .anyMatch(parent -> Setting.normalize(parent).equals(group));
@@ -188,7 +195,8 @@ public final class SettingsCheck {
         Setting nearest = nearest(key);
         boolean spellingVariant = nearest.distanceTo(key) == 0 && !effective.containsKey(nearest);
         boolean fatal = (strict && (!entry.isShared() || spellingVariant)) || resemblesCriticalProperty(entry);
-        return new SettingFinding(key, "there is no such property", suggestion(entry, nearest), fatal);
+        return new SettingFinding(
+                key, "there is no such property", suggestion(entry, nearest), Severity.fatalIf(fatal));
     }
 
     /** Prefers a name within typo distance, then a name with the same words, then any other. */

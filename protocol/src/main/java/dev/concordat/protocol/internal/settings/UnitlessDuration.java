@@ -33,6 +33,6 @@ final class UnitlessDuration {
                 setting.name(),
                 number + " has no unit, so it means " + number + " milliseconds",
                 "Write " + number + "s for seconds or " + number + "ms for milliseconds (other units are m, h and d)",
-                fatal));
+                SettingFinding.Severity.fatalIf(fatal)));
     }
 }

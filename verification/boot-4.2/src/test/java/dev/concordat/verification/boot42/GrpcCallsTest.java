@@ -482,10 +482,6 @@ class GrpcCallsTest {
 
     private static GrpcServerPropagation joining(String instance, String holder) {
         HolderLocator locator = new HolderLocator() {
-            @Override
-            public boolean mayHold() {
-                return true;
-            }
 
             @Override
             public boolean isHeldLocally(TransactionId transaction) {

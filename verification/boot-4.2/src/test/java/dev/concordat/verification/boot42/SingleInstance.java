@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 
 /** Creates the incoming calls of an instance with the standard cluster, no database and no features. */
 final class SingleInstance {
@@ -18,7 +17,7 @@ final class SingleInstance {
     private SingleInstance() {}
 
     static IncomingCalls calls(ParticipantName participant) {
-        return calls(participant, "alone", new JdbcHolderLocator(participant, PrepareMode.ON_RETURN, () -> null, () -> {
+        return calls(participant, "alone", new JdbcHolderLocator(participant, () -> null, () -> {
             throw new AssertionError("an instance without a database has no holders");
         }));
     }

@@ -53,7 +53,6 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     /** A setting that a test may change before the first statement. */
     public Duration lockTimeout = Duration.ofSeconds(10);
 
-    public boolean autoCommitWrites;
     public final DeferredCallbacks callbacks = spy(JdbcDefaults.callbacks());
     public final HeldTransactions held = new HeldTransactions("i-1", 2, callbacks);
     public final BranchRegistry registry = BranchRegistry.ofInitiator(JdbcFixture.OWNER.participant(), false);
@@ -86,13 +85,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
         databases.add(bank);
         bank.fetchMetadata();
         this.enlistment = new BranchEnlistment(
-                () -> new BranchSettings(
-                        JdbcFixture.OWNER,
-                        lockTimeout,
-                        autoCommitWrites,
-                        PrepareMode.ON_RETURN,
-                        WaitReporter.NONE,
-                        false),
+                () -> new BranchSettings(JdbcFixture.OWNER, lockTimeout, WaitReporter.NONE),
                 () -> databases,
                 () -> callbacks,
                 () -> outside,

@@ -25,7 +25,7 @@ class DatabaseCheckResultTest {
     private final Connection connection = Mockito.mock();
     private final ResultSet row = Mockito.mock();
     private final DatabaseChecker checker =
-            new DatabaseChecker(dataSource, new Gid.Owner("concordat", new ParticipantName("bank")), false, () -> true);
+            new DatabaseChecker(dataSource, new Gid.Owner("concordat", new ParticipantName("bank")), () -> true);
 
     DatabaseCheckResultTest() throws SQLException {
         Statement statement = Mockito.mock();

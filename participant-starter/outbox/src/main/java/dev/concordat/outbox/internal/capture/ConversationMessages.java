@@ -68,7 +68,7 @@ public final class ConversationMessages {
                 && DataSourceChain.isRouting(dataSource);
     }
 
-    /** Uses a transaction, because {@code allow-auto-commit-writes} would let a single statement commit immediately. */
+    /** Uses a transaction, because the pool may have auto-commit off. */
     private boolean insert(Message message, DataSource dataSource) throws SQLException {
         Connection connection;
         try {

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -33,13 +32,7 @@ class SessionResetIT {
         return new EnlistingConnection(
                 pooled,
                 new BranchEnlistment(
-                        () -> new BranchSettings(
-                                JdbcFixture.OWNER,
-                                Duration.ZERO,
-                                false,
-                                PrepareMode.ON_RETURN,
-                                WaitReporter.NONE,
-                                false),
+                        () -> new BranchSettings(JdbcFixture.OWNER, Duration.ZERO, WaitReporter.NONE),
                         Databases::new,
                         JdbcDefaults::callbacks,
                         () -> outside,

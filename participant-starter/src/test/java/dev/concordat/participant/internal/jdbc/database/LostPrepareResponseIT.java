@@ -17,7 +17,6 @@ import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -83,8 +82,7 @@ class LostPrepareResponseIT {
                         phaseTwo, OWNER, new JdbcFenceJournal(phaseTwo, OWNER, Duration.ofMillis(200)), callbacks),
                 transaction -> null));
         BranchEnlistment enlistment = new BranchEnlistment(
-                () -> new BranchSettings(
-                        OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE, false),
+                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), WaitReporter.NONE),
                 () -> databases,
                 () -> callbacks,
                 TestDefaults::allowedWrites,

@@ -57,8 +57,6 @@ final class MySqlService implements AutoCloseable {
                 coordinator.url(),
                 "concordat.recovery.start-wait",
                 "0s",
-                "concordat.defaults",
-                "2027-3",
                 "concordat.participant.drain",
                 "0s",
                 "concordat.recovery.grace",

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -138,12 +139,11 @@ class MySqlServiceIT {
 
     /** One unpadded name in the binary log, such as that of the trial branch, would endanger the other users' names. */
     @Test
-    void settingPadsEveryNameThatIsPrepared() {
+    void padsEveryNameThatIsPrepared() {
         plain(database).execute(NOTE);
         JdbcTemplate admin = plain(server.admin());
         admin.execute("set global log_output = 'TABLE', general_log = on");
-        try (MySqlService service =
-                new MySqlService(coordinator, Map.of("db", database), "concordat.participant.padded-xa-names=true")) {
+        try (MySqlService service = new MySqlService(coordinator, Map.of("db", database))) {
             service.send(Order.COMMIT, call(() -> service.execute("db", "insert into note values ('a')")));
         } finally {
             admin.execute("set global general_log = off, log_output = default");
@@ -159,16 +159,12 @@ class MySqlServiceIT {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "false, concordat.single-transaction=false",
-        "true, concordat.single-transaction=false",
-        "false, concordat.strict=true"
-    })
-    void incrementersDoNotRepeatNumbersAfterAnAbort(boolean lazy, String setting) {
+    @ValueSource(booleans = {false, true})
+    void incrementersDoNotRepeatNumbersAfterAnAbort(boolean lazy) {
         plain(database).execute(NOTE);
         plain(database).execute("create table counter as select 0 as id");
         plain(database).execute("create table identities (id int auto_increment primary key)");
-        try (MySqlService service = new MySqlService(coordinator, Map.of("db", database), setting)) {
+        try (MySqlService service = new MySqlService(coordinator, Map.of("db", database))) {
             DataSource dataSource = service.dataSource("db");
             DataSource source = lazy ? new LazyConnectionDataSourceProxy(dataSource) : dataSource;
             TransactionTemplate local = new TransactionTemplate(new JdbcTransactionManager(dataSource));

@@ -57,17 +57,8 @@ final class XaFixture implements AutoCloseable {
         this(database, database, OWNER, "i-1");
     }
 
-    /** Returns an instance that pads its XA names. */
-    static XaFixture padded(Database database) {
-        return new XaFixture(database, database, OWNER, "i-2", true);
-    }
-
     /** The application's pool connects to {@code application}, which is the same database by another route. */
     XaFixture(Database database, Database application, Gid.Owner owner, String instance) {
-        this(database, application, owner, instance, false);
-    }
-
-    private XaFixture(Database database, Database application, Gid.Owner owner, String instance, boolean padded) {
         this.database = database;
         this.pool = pool(application);
         this.phaseTwo = pool(database);
@@ -95,8 +86,7 @@ final class XaFixture implements AutoCloseable {
                 transaction -> null);
         databases.add(participating);
         this.resource = participating.resource();
-        BranchSettings settings = new BranchSettings(
-                owner, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE, padded);
+        BranchSettings settings = new BranchSettings(owner, Duration.ofSeconds(1), WaitReporter.NONE);
         this.enlistment = new BranchEnlistment(
                 () -> settings,
                 () -> databases,

@@ -21,6 +21,7 @@ import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.XaNames;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
@@ -96,72 +97,69 @@ class XaPhaseTwoIT {
     }
 
     @Test
-    void everyBranchHasTheSameFormatId() {
+    void everyNewBranchHasAPaddedName() {
         BranchKey prepared = fixture.prepare("a");
 
         assertThat(fixture.plain.query("xa recover", (row, n) -> row.getLong("formatID") + " " + row.getString("data")))
-                .anyMatch(name -> name.startsWith("1131376227 " + prepared.transaction()));
+                .anyMatch(name -> name.startsWith("2147483647 ~")
+                        && name.contains(prepared.transaction().value()));
     }
 
     @Test
-    void instancesWithAndWithoutPaddingFindAndFinishEachOthersBranches() {
-        try (XaFixture padded = XaFixture.padded(fixture.database)) {
-            List<BranchKey> branches =
-                    List.of(padded.prepare("a"), padded.prepare("b"), fixture.prepare("c"), fixture.prepare("d"));
+    void findsAndFinishesUnpaddedBranchesBesidePaddedOnes() throws SQLException {
+        Duration unpadded = Duration.ofMillis(XaNames.FORMAT_ID);
+        List<BranchKey> branches = List.of(
+                fixture.prepare("a"),
+                fixture.prepare("b"),
+                prepareUnpadded(newKey("1"), unpadded, "c"),
+                prepareUnpadded(newKey("1"), unpadded, "d"));
 
-            for (XaFixture instance : List.of(fixture, padded)) {
-                assertThat(instance.inDoubt()).containsExactlyInAnyOrderElementsOf(branches);
-                assertThat(instance.resource.inDoubt()).allSatisfy(found -> assertThat(found.timeout())
-                        .isBetween(Duration.ofSeconds(30), Duration.ofMinutes(1)));
-                assertThat(instance.resource.branches().store().preparedByAnyParticipant())
-                        .hasSize(4);
-                assertThat(branches).allMatch(branch -> instance.send(Order.PREPARE, branch) == Vote.PREPARED);
-            }
-            assertThat(fixture.send(Order.COMMIT, branches.get(0))).isEqualTo(CommitResult.DONE);
-            assertThat(fixture.send(Order.ABORT, branches.get(1))).isEqualTo(AbortResult.DONE);
-            assertThat(padded.send(Order.COMMIT, branches.get(2))).isEqualTo(CommitResult.DONE);
-            assertThat(padded.send(Order.ABORT, branches.get(3))).isEqualTo(AbortResult.DONE);
-        }
+        assertThat(fixture.inDoubt()).containsExactlyInAnyOrderElementsOf(branches);
+        assertThat(fixture.resource.branches().store().preparedByAnyParticipant())
+                .hasSize(4);
+        assertThat(branches).allMatch(branch -> fixture.send(Order.PREPARE, branch) == Vote.PREPARED);
+        assertThat(fixture.send(Order.COMMIT, branches.get(0))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.send(Order.ABORT, branches.get(1))).isEqualTo(AbortResult.DONE);
+        assertThat(fixture.send(Order.COMMIT, branches.get(2))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.send(Order.ABORT, branches.get(3))).isEqualTo(AbortResult.DONE);
 
         assertThat(fixture.notes()).containsExactly("a", "c");
     }
 
+    /** Prepares the insert of a note under a name without padding, whose format id is {@code format} in milliseconds. */
+    private BranchKey prepareUnpadded(BranchKey branch, Duration format, String note) throws SQLException {
+        XaStatements xa = new XaStatements(
+                MySqlServer.shared().isMariaDb(),
+                Xid.of(new Gid(XaFixture.OWNER, branch, format), fixture.database.name()),
+                List.of());
+        try (Connection connection = fixture.database.connect()) {
+            xa.start(connection, List.of(), List.of("insert into note (text) values ('" + note + "')"));
+            xa.end(
+                    connection,
+                    List.of(new FenceTable(FenceTable.NAME).insertWork(XaFixture.OWNER, branch)),
+                    false,
+                    xa.prepareCommand());
+        }
+        return branch;
+    }
+
     /** The server does not take the two names for duplicates, so the fence row has to. */
     @Test
-    void duplicatedCallIsNotPreparedAgainUnderTheOtherName() {
-        try (XaFixture padded = XaFixture.padded(fixture.database)) {
-            BranchKey prepared = padded.branch(key, () -> padded.write("first")).get(0);
+    void duplicatedCallIsNotPreparedAgainUnderTheOtherName() throws SQLException {
+        prepareUnpadded(key, Duration.ofMillis(XaNames.FORMAT_ID), "first");
 
-            assertThatThrownBy(() -> fixture.branch(key, () -> fixture.write("second")))
-                    .isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> fixture.branch(key, () -> fixture.write("second")))
+                .isInstanceOf(RuntimeException.class);
 
-            assertThat(fixture.inDoubt()).containsExactly(prepared);
-            assertThat(fixture.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.DONE);
-        }
+        assertThat(fixture.inDoubt()).containsExactly(key);
+        assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
         assertThat(fixture.notes()).containsExactly("first");
     }
 
     @Test
-    void branchOfAReleasedStarterKeepsItsTimeoutAndIsCommitted(CapturedOutput output) throws SQLException {
-        boolean mariaDb = MySqlServer.shared().isMariaDb();
-        XaStatements released = new XaStatements(
-                mariaDb,
-                Xid.of(new Gid(XaFixture.OWNER, key, Duration.ofMillis(29_987)), fixture.database.name()),
-                List.of());
-        try (Connection connection = fixture.database.connect()) {
-            released.start(connection, List.of(), List.of("insert into note (text) values ('a')"));
-            released.end(
-                    connection,
-                    List.of(new FenceTable(FenceTable.NAME).insertWork(XaFixture.OWNER, key)),
-                    false,
-                    released.prepareCommand());
-        }
+    void branchOfAReleasedStarterKeepsItsTimeoutAndIsCommitted() throws SQLException {
+        prepareUnpadded(key, Duration.ofMillis(29_987), "a");
 
-        new MySqlDialect().checks(fixture.phaseTwo).check(XaFixture.OWNER, true);
-        assertThat(output).doesNotContain("another format id");
-        new MySqlDialect().checks(fixture.phaseTwo).check(XaFixture.OWNER, false);
-
-        assertThat(output.getAll().contains("another format id")).isNotEqualTo(mariaDb);
         assertThat(fixture.resource.inDoubt()).singleElement().satisfies(found -> assertThat(found.timeout())
                 .hasMillis(29_987));
         assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
@@ -171,7 +169,7 @@ class XaPhaseTwoIT {
     @Test
     void branchThatWasRolledBackByHandIsAHazard(CapturedOutput output) {
         BranchKey prepared = fixture.prepare("a");
-        Gid gid = new Gid(XaFixture.OWNER, prepared, Xid.gidTimeout(false));
+        Gid gid = new Gid(XaFixture.OWNER, prepared, Xid.PADDED);
         fixture.plain.execute(
                 "xa rollback " + Xid.of(gid, fixture.database.name()).sql());
 

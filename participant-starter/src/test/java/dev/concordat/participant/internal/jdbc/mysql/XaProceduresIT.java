@@ -29,19 +29,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests stored procedures whose handlers swallow the errors of the statements that an XA transaction rejects. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
 @Tag("mysql")
 class XaProceduresIT {
@@ -192,22 +188,6 @@ class XaProceduresIT {
         service.send(Order.COMMIT, branch.apply("counts"));
 
         assertThat(notes()).containsExactly("a", "count 1");
-    }
-
-    @Test
-    void withoutTheSettingTheBranchCommitsWithOneWarning(CapturedOutput output) {
-        try (XaFixture lenient = new XaFixture(createDatabase())) {
-            for (String seat : List.of("a", "b")) {
-                BranchKey key = newKey("1");
-                lenient.branch(key, () -> lenient.jdbc.update("call books(?)", seat));
-                lenient.send(Order.COMMIT, key);
-            }
-
-            assertThat(lenient.notes()).containsExactly("a", "b");
-            assertThat(output)
-                    .containsOnlyOnce("abort-on-ignored-rollback=false)")
-                    .contains("procedures=books");
-        }
     }
 
     @Test

@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +43,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Kills a server with a binary log while a service and another XA user prepare and commit. Every acknowledged prepare must
- * commit afterwards. {@code -Dxa.kills} sets the kills per test, and {@code -Dxa.padded=false} shows the losses on MySQL.
+ * commit afterwards. {@code -Dxa.kills} sets the kills per test.
  */
 @Tag("exhaustive")
 @Timeout(600)
@@ -59,7 +58,7 @@ class XaSharedServerIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final Database database = withNotes();
-    private final MySqlService service = start(System.getProperty("xa.padded", "true"));
+    private final MySqlService service = new MySqlService(coordinator, Map.of("db", database));
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger ids = new AtomicInteger();
     private volatile boolean killing;
@@ -88,6 +87,7 @@ class XaSharedServerIT {
     @CsvSource({
         "like Seata, 192.0.2.1:8091:%019d, -%019d, 9752",
         "like Atomikos, 192.0.2.1.tm%018d, 192.0.2.1.tm%d, 1096044365",
+        "like a starter without padding, %026d:1, concordat:%037d, 1131376227",
         "short with the largest format id, %d, %d, 2147483647",
         "longest and late in the alphabet, zz%062d, zz%062d, 1"
     })
@@ -96,15 +96,7 @@ class XaSharedServerIT {
         try (HikariDataSource pool = XaFixture.pool(theirs)) {
             XaUser other = id -> prepare(pool, new XaName(gtrid.formatted(id), bqual.formatted(id), format), id);
 
-            assertNoLoss(new Load(starter(service, service), database), new Load(other, theirs));
-        }
-    }
-
-    @Test
-    void instancesWithAndWithoutPaddingLoseNothingAndFinishEachOthersBranches() throws Exception {
-        try (MySqlService unpadded = start("false")) {
-            assertNoLoss(
-                    new Load(starter(service, unpadded), database), new Load(starter(unpadded, service), database));
+            assertNoLoss(new Load(starter(), database), new Load(other, theirs));
         }
     }
 
@@ -199,12 +191,11 @@ class XaSharedServerIT {
         }
     }
 
-    private static XaUser starter(MySqlService preparing, MySqlService committing) {
+    private XaUser starter() {
         return id -> {
-            BranchKey key = XaFixture.call(
-                            newKey("1"), PrepareMode.ON_RETURN, () -> preparing.execute("db", insert(id)))
+            BranchKey key = XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> service.execute("db", insert(id)))
                     .get(0);
-            return () -> ResourceRouter.forSingleResource(committing.databases().resource())
+            return () -> ResourceRouter.forSingleResource(service.databases().resource())
                             .execute(Order.COMMIT, key)
                             .result()
                     != CommitResult.RETRY;
@@ -232,10 +223,6 @@ class XaSharedServerIT {
     private static void rollBackUnacknowledged() {
         MySqlDatabase admin = new MySqlDatabase(JdbcFixture.dataSource(SERVER.admin()));
         new XaRecover(admin).all().forEach(name -> admin.jdbc().execute("xa rollback " + name.sql()));
-    }
-
-    private MySqlService start(String padded) {
-        return new MySqlService(coordinator, Map.of("db", database), "concordat.participant.padded-xa-names=" + padded);
     }
 
     private static String insert(int id) {

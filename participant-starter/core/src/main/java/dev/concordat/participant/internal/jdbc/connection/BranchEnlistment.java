@@ -36,7 +36,6 @@ public final class BranchEnlistment {
     private final LockWarnings lockWarnings = new LockWarnings();
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
-    private boolean resetsBetweenCalls;
     private boolean hasNoUndeclaredSettings;
     private volatile boolean schemaPrecedesScope;
 
@@ -52,7 +51,7 @@ public final class BranchEnlistment {
         this.settings = SingletonSupplier.of(settings);
         this.databases = databases;
         this.callbacks = callbacks;
-        this.undecidedWork = new UndecidedWork(this.settings, databases, this.outsideWrites);
+        this.undecidedWork = new UndecidedWork(this.settings, databases);
     }
 
     /** Returns an enlistment whose local transactions join a held transaction, but never begin one. */
@@ -61,14 +60,12 @@ public final class BranchEnlistment {
                 new BranchEnlistment(settings, databases, callbacks, outsideWrites, independentPackages);
         copy.beginsHeld = false;
         copy.declaredSettings = declaredSettings;
-        copy.resetsBetweenCalls = resetsBetweenCalls;
         copy.hasNoUndeclaredSettings = hasNoUndeclaredSettings;
         return copy;
     }
 
-    /** Declares the variables that identify a tenant and whether the others end with their call, and returns this. Must precede the first connection. */
-    public BranchEnlistment declareSettings(Set<String> names, boolean resetsBetweenCalls) {
-        this.resetsBetweenCalls = resetsBetweenCalls;
+    /** Declares the variables that identify a tenant, and returns this. Must precede the first connection. */
+    public BranchEnlistment declareSettings(Set<String> names) {
         declaredSettings = Set.copyOf(names);
         return this;
     }
@@ -82,10 +79,6 @@ public final class BranchEnlistment {
     /** Whether the application has stated that no aspect on a DataSource chooses a tenant. */
     boolean aspectsSetNothing() {
         return hasNoUndeclaredSettings && declaredSettings.isEmpty();
-    }
-
-    boolean resetsBetweenCalls() {
-        return resetsBetweenCalls;
     }
 
     Set<String> declaredSettings() {
@@ -172,7 +165,7 @@ public final class BranchEnlistment {
      * assumed only once it has happened, because preparing for it can cost a round trip.
      */
     boolean expectsConversation() {
-        return BranchScope.current().map(undecidedWork::mayHold).orElse(schemaPrecedesScope);
+        return BranchScope.current().map(BranchScope::isConversation).orElse(schemaPrecedesScope);
     }
 
     /** Records that a conversation has met a connection whose schema or variables were chosen before it began, as under open-in-view. */
@@ -191,10 +184,5 @@ public final class BranchEnlistment {
 
     Location locate(Connection connection) throws SQLException {
         return databases.get().locate(connection);
-    }
-
-    /** Whether statements outside a local transaction are prevented from writing. */
-    boolean blocksAutoCommitWrites() {
-        return !settings.get().allowAutoCommitWrites();
     }
 }

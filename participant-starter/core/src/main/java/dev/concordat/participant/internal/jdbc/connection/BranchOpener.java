@@ -74,7 +74,6 @@ final class BranchOpener {
             throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
         }
         location.held().requireNotAborted(scope);
-        enlistment.undecidedWork().warnIfPrepared(scope, location.database());
         enlistment.undecidedWork().refuseIfHeldTwice(scope, location);
         return location;
     }
@@ -154,9 +153,7 @@ final class BranchOpener {
                         settings.lockTimeout(),
                         scope.timeLeft(),
                         readOnly,
-                        settings.waits(),
-                        settings.paddedXaNames(),
-                        settings.abortsOnIgnoredRollback()),
+                        settings.waits()),
                 new BranchTransaction.Location(
                         location.database().resource().branches(), location.tag(), location.isReplica()),
                 slot);

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the {@link ConnectionState} of one {@link EnlistingConnection}, and begins and ends its branches. */
 final class ConnectionTransaction {
 
-    private final BranchEnlistment enlistment;
     private final SessionGuard guard;
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
@@ -40,7 +39,6 @@ final class ConnectionTransaction {
             TargetConnection target,
             UnenlistedWork unenlisted,
             IndependentTransactionDetector detector) {
-        this.enlistment = enlistment;
         this.guard = guard;
         this.target = target;
         this.unenlisted = unenlisted;
@@ -89,9 +87,6 @@ final class ConnectionTransaction {
         target.variables().capture();
         HeldWork work = opener.beginHeld(scope, location);
         work.requireVariables(target.variableValues(), target.variables()::putAll);
-        if (!enlistment.resetsBetweenCalls()) {
-            work.shareVariablesWithOtherCalls(target.variables().inherited());
-        }
         guard.switchTo(work.borrowed(), new Attachment.Held());
         state = new ConnectionState.Held(work, state.unenlisted());
         return work;

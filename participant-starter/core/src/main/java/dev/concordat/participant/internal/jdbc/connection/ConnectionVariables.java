@@ -4,7 +4,6 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
-import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,14 +29,10 @@ final class ConnectionVariables {
     private final Set<String> names = new HashSet<>();
     private final Map<String, String> values = new HashMap<>();
 
-    /** The names whose last assignment was a call of {@code set_config}. A wrapper's reset of others may follow it. */
-    private final Set<String> setByFunction = new HashSet<>();
-
     private Set<String> changing = Set.of();
     private boolean unread;
     private boolean hasOtherWork;
-    private boolean changingByFunction;
-    private Map<String, String> inherited = Map.of();
+    private boolean hasInherited;
 
     /** The held connection on which the last statement ran. */
     private @Nullable BorrowedConnection lastHeld;
@@ -62,7 +57,6 @@ final class ConnectionVariables {
         VariableChange change = held ? VariableChange.NONE : changeOf(sql);
         lastHeld = held ? guard.borrowed() : lastHeld;
         hasOtherWork |= !change.standalone();
-        changingByFunction = sql != null && change.standalone() && guard.rules().maySetVariableByFunction(sql);
         changing = change.lastingAmong(names);
         if (names.containsAll(changing)) {
             return;
@@ -103,10 +97,6 @@ final class ConnectionVariables {
     void onSuccess() {
         if (!changing.isEmpty()) {
             names.addAll(changing);
-            setByFunction.removeAll(changing);
-            if (changingByFunction) {
-                setByFunction.addAll(changing);
-            }
             unread = true;
             route.recordVariables(changing);
         }
@@ -138,11 +128,6 @@ final class ConnectionVariables {
         return Map.copyOf(values);
     }
 
-    /** Returns the values that earlier connections of the call have left to this one. */
-    Map<String, String> inherited() {
-        return inherited;
-    }
-
     /** Records values that were set in another session. */
     void putAll(Map<String, String> changed) {
         names.addAll(changed.keySet());
@@ -160,7 +145,7 @@ final class ConnectionVariables {
 
     /** Begins with the values that {@link #close} has returned for an earlier connection. */
     void inherit(Map<String, String> earlier) throws SQLException {
-        inherited = earlier;
+        hasInherited = !earlier.isEmpty();
         putAll(earlier);
         BorrowedConnection.inAutoCommit(guard.connection(), () -> {
             applyTo(guard.borrowed(), guard.connection());
@@ -173,7 +158,7 @@ final class ConnectionVariables {
      * {@code JdbcTemplate} outside a local transaction. The session must then be restored.
      */
     Map<String, String> close() throws SQLException {
-        if (!inherited.isEmpty()
+        if (hasInherited
                 || (unread
                         && !hasOtherWork
                         && BranchScope.current()
@@ -186,39 +171,5 @@ final class ConnectionVariables {
             guard.borrowed().forgetVariables();
         }
         return Map.of();
-    }
-
-    /**
-     * Repeats a {@code set_config} that was this connection's only work in the held transaction, where later calls see it. Before
-     * {@link #close}, it cannot be told from a wrapper's choice of a tenant.
-     */
-    void passToLaterCalls(Connection connection) throws SQLException {
-        BranchScope scope = BranchScope.current().orElse(null);
-        if (hasOtherWork
-                || setByFunction.isEmpty()
-                || enlistment.resetsBetweenCalls()
-                || scope == null
-                || scope.isReadOnly()) {
-            return;
-        }
-        SessionVariables variables = guard.driver().variables();
-        Map<String, String> shared = new HashMap<>(values);
-        shared.keySet().retainAll(setByFunction);
-        shared.keySet()
-                .removeIf(name -> variables.selectsSchemaOrRole(name)
-                        || enlistment.declaredSettings().contains(name));
-        if (shared.isEmpty() || !connection.getAutoCommit()) {
-            return;
-        }
-        inherited = values();
-        try {
-            variables.writeInHeld(connection, shared);
-        } catch (SQLException | RuntimeException e) {
-            // Spring ignores an exception from close().
-            scope.branches()
-                    .setRollbackOnly(
-                            AbortCode.BRANCH_REFUSED, "a setting could not join the transaction: " + e.getMessage());
-            throw e;
-        }
     }
 }

@@ -165,7 +165,6 @@ public final class EnlistingConnection extends InterceptingConnection implements
         if (!left.isEmpty()) {
             target.closer().restoreOnClose();
             laterConnections.accept(left);
-            target.variables().passToLaterCalls(this);
         }
     }
 

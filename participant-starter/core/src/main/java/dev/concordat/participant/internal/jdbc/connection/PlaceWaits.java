@@ -21,10 +21,7 @@ final class PlaceWaits {
      */
     static Place beforeBorrowing(BranchEnlistment enlistment, String source) {
         BranchScope scope = BranchScope.current().orElse(null);
-        if (scope == null
-                || scope.isReadOnly()
-                || !isBeginningWrites(scope)
-                || !enlistment.undecidedWork().mayHold(scope)) {
+        if (scope == null || scope.isReadOnly() || !isBeginningWrites(scope) || !scope.isConversation()) {
             return Place.NONE;
         }
         Optional<HeldTransactions> held = enlistment.heldTransactionsOf(source);

@@ -46,7 +46,7 @@ final class StatementFacts implements StatementPlan.Facts {
             case IN_SCOPE -> scope != null;
             case IN_SNAPSHOT -> transaction.snapshot().isReading();
             case READ_ONLY_SCOPE -> scope().isReadOnly();
-            case CONVERSATION -> scope != null && enlistment.undecidedWork().mayHold(scope);
+            case CONVERSATION -> scope != null && scope.isConversation();
             case JOINS_STATEMENTS -> scope != null && scope.rules().joinsEveryStatement();
             case IN_EARLY_BRANCH -> transaction.state() instanceof ConnectionState.Early;
             case IN_HELD_WORK -> transaction.state() instanceof ConnectionState.Held;
@@ -88,7 +88,6 @@ final class StatementFacts implements StatementPlan.Facts {
             case READ_ONLY_ACCOUNT -> location() instanceof Location.Found found && found.mayOnlyRead();
             case READ_ONLY_POOL -> target.modes().isFromReadOnlyPool();
             case RESERVE_POOL -> !enlistment.beginsHeld();
-            case AUTO_COMMIT_WRITES_ALLOWED -> !enlistment.blocksAutoCommitWrites();
         };
     }
 

@@ -109,8 +109,7 @@ final class StatementPlan {
         READ_ONLY_ACCOUNT,
         READ_ONLY_POOL,
         /** The pool's local transactions never begin a held one. */
-        RESERVE_POOL,
-        AUTO_COMMIT_WRITES_ALLOWED
+        RESERVE_POOL
     }
 
     /** The situation of one operation. */
@@ -185,7 +184,7 @@ final class StatementPlan {
         if (is(Fact.QUERY)) {
             return is(Fact.HELD) || holdsReads();
         }
-        return !is(Fact.AUTO_COMMIT_WRITES_ALLOWED) && (is(Fact.HELD) || canWrite());
+        return is(Fact.HELD) || canWrite();
     }
 
     private Placement withoutBranch() throws SQLException {
@@ -220,11 +219,10 @@ final class StatementPlan {
 
     /**
      * A reader holds nothing, unless it takes a lock, or the server would check a later write against its read, which it does
-     * only within one transaction. Writes that commit immediately are not in that transaction: it would miss them or block them.
+     * only within one transaction.
      */
     private boolean holdsReads() throws SQLException {
         return is(Fact.JOINS_STATEMENTS)
-                && !is(Fact.AUTO_COMMIT_WRITES_ALLOWED)
                 && !is(Fact.RESERVE_POOL)
                 && !is(Fact.READ_ONLY_POOL)
                 && (is(Fact.TAKES_LOCK) || is(Fact.READS_CONFLICT))

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.detection.CallSites;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import java.util.function.LongSupplier;
@@ -26,20 +25,7 @@ final class TransactionWarnings {
         String site = sites.find();
         if (warned.tryAcquire("conversation " + site)) {
             LOG.warn(
-                    "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), or set "
-                            + Recommended.SINGLE_TRANSACTION + " at the initiator, at={}",
-                    site);
-        }
-    }
-
-    /** Called when a transaction uses a database in which it has prepared a write. */
-    void onReturnToPreparedWrite() {
-        String site = sites.find();
-        if (warned.tryAcquire("prepared " + site)) {
-            LOG.warn(
-                    "A global transaction returns to a database in which it has prepared a write, which it can neither see nor"
-                            + " change. Set " + Recommended.SINGLE_TRANSACTION
-                            + " in the service that begins it, at={}",
+                    "A statement without a local transaction does not see the writes of its conversation. Add @Transactional(readOnly = true), at={}",
                     site);
         }
     }

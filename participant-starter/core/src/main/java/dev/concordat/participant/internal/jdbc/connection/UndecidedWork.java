@@ -8,41 +8,28 @@ import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
-import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the work that this service has already held or prepared for a transaction, and refuses or logs new work that could not
+ * Finds the work that this service has already held or prepared for a transaction, and refuses new work that could not
  * see it. Thread-safe.
  */
 final class UndecidedWork {
 
     private final Supplier<BranchSettings> settings;
     private final Supplier<Databases> databases;
-    private final Supplier<OutsideWrites> outsideWrites;
 
-    UndecidedWork(
-            Supplier<BranchSettings> settings, Supplier<Databases> databases, Supplier<OutsideWrites> outsideWrites) {
+    UndecidedWork(Supplier<BranchSettings> settings, Supplier<Databases> databases) {
         this.settings = settings;
         this.databases = databases;
-        this.outsideWrites = outsideWrites;
-    }
-
-    /** Whether local transactions of this scope may be held open, on a connection that other calls have used before. */
-    boolean mayHold(BranchScope scope) {
-        return scope.prepareMode() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
     }
 
     /** Whether this instance holds a local transaction of the scope open. */
     boolean isHeld(BranchScope scope) {
-        return mayHold(scope)
+        return scope.isConversation()
                 && databases.get().all().stream()
                         .anyMatch(database -> database.resource().held().holds(scope.transaction()));
     }
@@ -52,24 +39,6 @@ final class UndecidedWork {
         return isHeld(scope)
                 || hasCalledBackElsewhere(scope)
                 || databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database));
-    }
-
-    /** Logs a statement outside a local transaction that cannot see a write that its transaction has prepared. */
-    void warnIfPrepared(BranchScope scope, Connection connection) throws SQLException {
-        if (databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database))
-                && databases.get().locate(connection) instanceof Location.Found found) {
-            warnIfPrepared(scope, found.database());
-        }
-    }
-
-    /** The setting does not help a saga, or a method that has chosen early prepare despite it. */
-    void warnIfPrepared(BranchScope scope, ParticipatingDatabase database) {
-        if (hasPreparedWrite(scope, database)
-                && !scope.rules().singleTransaction()
-                && SagaContext.of(scope).isEmpty()
-                && !LocalWorkResolver.isBookkeeping()) {
-            outsideWrites.get().transactionWarnings().onReturnToPreparedWrite();
-        }
     }
 
     private static boolean hasPreparedWrite(BranchScope scope, ParticipatingDatabase database) {

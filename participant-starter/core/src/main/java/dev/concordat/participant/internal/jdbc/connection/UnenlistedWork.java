@@ -89,21 +89,16 @@ final class UnenlistedWork {
     /** Prevents an auto-commit statement in a global transaction from writing; {@code sql} is its text, if known. */
     void guardAutoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
         autoCommitScope = scope;
-        if (sql != null) {
-            enlistment.undecidedWork().warnIfPrepared(scope, guard.connection());
-        }
         if (sql != null
                 && !scope.rules().joinsEveryStatement()
                 && enlistment.undecidedWork().isHeld(scope)) {
             warnings().onStatementOutsideConversation();
         }
-        if (enlistment.blocksAutoCommitWrites()) {
-            if (sql != null) {
-                guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
-            }
-            if (sql == null || !guard.isEnabled() || !guard.rules().traits(sql).onlyReportsLastResult()) {
-                guard.enable();
-            }
+        if (sql != null) {
+            guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
+        }
+        if (sql == null || !guard.isEnabled() || !guard.rules().traits(sql).onlyReportsLastResult()) {
+            guard.enable();
         }
     }
 

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -98,8 +97,7 @@ final class HeldSession {
             LOG.warn(
                     "A local transaction runs at a weaker isolation level than it asks for, because an earlier call has begun"
                             + " the conversation. Declare the stronger level on the first call too, or use prepare ="
-                            + " ON_RETURN. " + Recommended.SINGLE_TRANSACTION
-                            + " refuses such work, requested={}, held={}, at={}",
+                            + " ON_RETURN, requested={}, held={}, at={}",
                     name(level),
                     name(isolation),
                     site);

@@ -56,8 +56,6 @@ final class HeldVariables {
         private final Set<String> ofConnection = new HashSet<>();
         private final Set<String> changedOnConnection = new HashSet<>();
         private Consumer<Map<String, String>> connection = changed -> {};
-        private final Map<String, String> unsaved = new HashMap<>();
-        private boolean shared;
         private volatile boolean ended;
 
         Claim(BranchScope scope) {
@@ -70,9 +68,8 @@ final class HeldVariables {
             connection = onChange;
         }
 
-        void share(Map<String, String> earlier) {
-            shared = true;
-            unsaved.putAll(earlier);
+        boolean isInCallOf(Claim other) {
+            return scope.equals(other.scope);
         }
 
         void end() {
@@ -104,8 +101,6 @@ final class HeldVariables {
             return;
         }
         addUnknownNames(work);
-        work.unsaved.forEach((name, value) -> save(work, name, value));
-        work.unsaved.clear();
         Set<String> changed = new HashSet<>(change.allAmong(states.keySet()));
         changed.removeIf(name -> !states.containsKey(name) && !variables().isCustom(name) && !isInProfile(name));
         if (!changed.containsAll(change.lasting())) {
@@ -144,30 +139,22 @@ final class HeldVariables {
         }
     }
 
-    /** What a statement has set applies to the work that it {@link #reaches}, unless that has its own value. */
+    /** What a statement has set applies to the work of its call, unless that has its own value. */
     private Map<String, String> differences(Claim work, Set<String> changedNext) {
         Map<String, String> differences = new HashMap<>();
         states.forEach((name, state) -> {
             String own = work.values.get(name);
             String wanted = own == null
-                    ? lastSaved(name, setBy -> reaches(setBy, name, work)).orElse(defaults.get(name))
+                    ? lastSaved(name, setBy -> setBy.isInCallOf(work)).orElse(defaults.get(name))
                     : own;
             boolean stays = state instanceof SetBy set
                     && (set.work().equals(work)
-                            || (own == null && (reaches(set.work(), name, work) || changedNext.contains(name))));
+                            || (own == null && (set.work().isInCallOf(work) || changedNext.contains(name))));
             if (!stays && wanted != null && !state.equals(new Known(wanted))) {
                 differences.put(name, wanted);
             }
         });
         return differences;
-    }
-
-    /** A declared variable identifies a tenant, so it never reaches another call. */
-    private boolean reaches(Claim setBy, String name, Claim work) {
-        return setBy.scope.equals(work.scope)
-                || (setBy.shared
-                        && isSwitchable(name)
-                        && !held.session().profile().settings().containsKey(name));
     }
 
     /** Enclosing work and calls continue with their own values after this work has replaced them. */
@@ -176,7 +163,7 @@ final class HeldVariables {
             if (states.get(name) instanceof SetBy set && !set.work().equals(work)) {
                 Claim other = set.work();
                 boolean obsolete = byStatement
-                        && (reaches(work, name, other) || other.scope.branches().isSealed());
+                        && (work.isInCallOf(other) || other.scope.branches().isSealed());
                 if (!other.ended || (isSwitchable(name) && !obsolete)) {
                     Map<String, String> value = variables().read(held.connection(), Set.of(name));
                     other.values.putAll(value);
@@ -188,7 +175,7 @@ final class HeldVariables {
 
     /** A value that replaces the one of a connection ends with that connection's work. */
     private void save(Claim setBy, String name, String value) {
-        if (isSwitchable(name) && (!setBy.ofConnection.contains(name) || setBy.unsaved.containsKey(name))) {
+        if (isSwitchable(name) && !setBy.ofConnection.contains(name)) {
             saved.removeIf(old -> old.name().equals(name)
                     && (old.setBy().scope.equals(setBy.scope)
                             || old.setBy().scope.branches().isSealed()));

@@ -71,11 +71,6 @@ public final class HeldWork extends LocalBranch {
         claim.require(values, onChange);
     }
 
-    /** Leaves what the work sets to the other calls, and also what its call has set before it. */
-    public void shareVariablesWithOtherCalls(Map<String, String> earlier) {
-        claim.share(earlier);
-    }
-
     HeldVariables.Claim claim() {
         return claim;
     }

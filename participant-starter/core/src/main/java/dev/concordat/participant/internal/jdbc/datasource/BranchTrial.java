@@ -53,14 +53,12 @@ final class BranchTrial implements OpenBranch.VoteContext {
     private final BranchStore store;
     private final Gid.Owner owner;
     private final Gid gid;
-    private final boolean paddedXaNames;
     private volatile String step = "connect";
 
     /** {@code application} opens a connection as the application gets it, through its wrappers. */
-    BranchTrial(DatabaseEntry entry, ConnectionSupplier application, boolean paddedXaNames) {
+    BranchTrial(DatabaseEntry entry, ConnectionSupplier application) {
         this.entry = entry;
         this.application = application;
-        this.paddedXaNames = paddedXaNames;
         this.store = entry.database().resource().branches().store();
         this.owner = entry.database().resource().owner();
         BranchKey key = owner.key(owner.cluster(), new TransactionIds(Clock.systemUTC()).next(), new BranchId("trial"));
@@ -119,9 +117,7 @@ final class BranchTrial implements OpenBranch.VoteContext {
                             Duration.ZERO,
                             BRANCH_TIMEOUT,
                             false,
-                            WaitReporter.NONE,
-                            paddedXaNames,
-                            false));
+                            WaitReporter.NONE));
         }
         step = "finish a prepared branch";
         return finish();

@@ -52,14 +52,8 @@ public final class DataSourceRegistry implements DisposableBean {
      * @param connectionTimeout longest wait for one of those connections
      * @param slots assigns prepared-transaction slots to branches
      * @param maxSilence how long the coordinators may be unreachable before new branches are rejected
-     * @param paddedXaNames whether branches in MySQL and MariaDB get padded names
      */
-    public record Settings(
-            int poolSize,
-            Duration connectionTimeout,
-            SlotAllocator slots,
-            Duration maxSilence,
-            boolean paddedXaNames) {}
+    public record Settings(int poolSize, Duration connectionTimeout, SlotAllocator slots, Duration maxSilence) {}
 
     /** Creates the resource that finishes the branches of a database. */
     @FunctionalInterface
@@ -87,7 +81,7 @@ public final class DataSourceRegistry implements DisposableBean {
         this.factory = new DatabaseEntryFactory(databases.dialects(), resourceFactory, settings);
         this.entries = new DatabaseEntries(databases);
         this.optional = new OptionalSources(entries);
-        this.startup = new DatabaseEntryStartup(entries, optional, start, complete, settings.paddedXaNames());
+        this.startup = new DatabaseEntryStartup(entries, optional, start, complete);
         this.contact = new CoordinatorContact(settings.maxSilence());
         this.admission = new BranchAdmission(contact, settings.slots(), this::entries);
         this.monitor = new DatabaseMonitor(databases, entries, admission);

@@ -39,10 +39,7 @@ final class DatabaseEntryFactory {
                 connections,
                 database,
                 new DatabaseChecker(
-                        connections.dataSource(),
-                        database.resource().owner(),
-                        settings.paddedXaNames(),
-                        () -> !prepareOptional.getAsBoolean()));
+                        connections.dataSource(), database.resource().owner(), () -> !prepareOptional.getAsBoolean()));
     }
 
     void setPrepareOptional(BooleanSupplier condition) {

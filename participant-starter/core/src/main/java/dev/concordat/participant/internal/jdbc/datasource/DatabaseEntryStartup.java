@@ -32,7 +32,6 @@ final class DatabaseEntryStartup {
     private final OptionalSources optional;
     private final BiConsumer<ParticipatingDatabase, Runnable> start;
     private final Consumer<ParticipatingDatabase> complete;
-    private final boolean paddedXaNames;
 
     private final Map<DatabaseEntry, ConnectionSupplier> untried = new HashMap<>();
     private final Map<String, String> failedTrials = new ConcurrentHashMap<>();
@@ -46,13 +45,11 @@ final class DatabaseEntryStartup {
             DatabaseEntries entries,
             OptionalSources optional,
             BiConsumer<ParticipatingDatabase, Runnable> start,
-            Consumer<ParticipatingDatabase> complete,
-            boolean paddedXaNames) {
+            Consumer<ParticipatingDatabase> complete) {
         this.entries = entries;
         this.optional = optional;
         this.start = start;
         this.complete = complete;
-        this.paddedXaNames = paddedXaNames;
     }
 
     void setFencePostponement(Predicate<ParticipatingDatabase> condition) {
@@ -232,7 +229,7 @@ final class DatabaseEntryStartup {
         ConnectionSupplier application = untried.get(entry);
         DatabaseStatus status = entry.checker().lastStatus();
         if (application != null && (status == null || status.slots() != 0)) {
-            new BranchTrial(entry, application, paddedXaNames).run().ifPresent(finding -> {
+            new BranchTrial(entry, application).run().ifPresent(finding -> {
                 failedTrials.put(entry.source(), finding.problem() + ". " + finding.remedy());
                 throw new UnfitDatabaseException(List.of(finding));
             });

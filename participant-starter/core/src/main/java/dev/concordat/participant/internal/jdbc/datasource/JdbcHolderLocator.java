@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
 import java.time.Duration;
@@ -33,18 +32,15 @@ public final class JdbcHolderLocator implements HolderLocator {
     private static final Duration CACHE_TTL = Duration.ofSeconds(10);
 
     private final ParticipantName participant;
-    private final PrepareMode prepare;
     private final Supplier<@Nullable DataSourceRegistry> dataSources;
     private final Supplier<CoordinatorClient> coordinators;
     private final ExpiringCache<String, Holder> cache = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
 
     public JdbcHolderLocator(
             ParticipantName participant,
-            PrepareMode prepare,
             Supplier<@Nullable DataSourceRegistry> dataSources,
             Supplier<CoordinatorClient> coordinators) {
         this.participant = participant;
-        this.prepare = prepare;
         this.dataSources = dataSources;
         this.coordinators = coordinators;
     }
@@ -52,11 +48,6 @@ public final class JdbcHolderLocator implements HolderLocator {
     private List<DatabaseEntry> entries() {
         DataSourceRegistry registry = dataSources.get();
         return registry == null ? List.of() : registry.entries();
-    }
-
-    @Override
-    public boolean mayHold() {
-        return prepare == PrepareMode.ON_REQUEST;
     }
 
     @Override

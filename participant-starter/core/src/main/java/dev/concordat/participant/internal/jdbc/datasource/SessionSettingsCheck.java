@@ -30,8 +30,7 @@ public final class SessionSettingsCheck {
 
     /** Checks a participating DataSource, after the migrations. */
     public void check(String name, DataSource dataSource) {
-        Mode mode = properties.undeclaredSessionSettings();
-        if (mode == Mode.ALLOW || mode == Mode.NONE) {
+        if (properties.undeclaredSessionSettings() != Mode.REJECT) {
             return;
         }
         boolean wrapped = DataSourceChain.hasCustomWrapper(dataSource);
@@ -41,7 +40,7 @@ public final class SessionSettingsCheck {
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
             Set<String> used = settingsOfPolicies(source, leaf);
             if (!used.isEmpty() && Collections.disjoint(used, properties.sessionSettings())) {
-                report(source, String.join(",", new TreeSet<>(used)), wrapped);
+                throw rejection(source, String.join(",", new TreeSet<>(used)), wrapped);
             }
         });
     }
@@ -66,24 +65,16 @@ public final class SessionSettingsCheck {
     }
 
     /** {@code wrapped} is false for an aspect. */
-    private void report(String source, String settings, boolean wrapped) {
+    private static InvalidSettingException rejection(String source, String settings, boolean wrapped) {
         String code = wrapped ? "wrapper" : "aspect";
         String finding = wrapped ? "wraps a pool that is not a bean" : "is behind an aspect";
         String remedy = "Set " + SessionSettingsProperties.NAMES + "=" + settings
                 + ", keeping the names that identify a tenant" + (wrapped ? ", or make the pool a bean." : ".")
                 + " If the " + code + " sets none of them, set " + SessionSettingsProperties.MODE + "=allow.";
-        if (properties.undeclaredSessionSettings() == Mode.REJECT
-                && (wrapped || properties.rejectUndeclaredBehindAspect())) {
-            throw new InvalidSettingException(
-                    "The DataSource '" + source + "' " + finding + ", and the row-level security of its database reads "
-                            + settings + ". The starter cannot see what the " + code
-                            + " sets, so a call could run as the tenant of an earlier call.",
-                    remedy);
-        }
-        LOG.warn(
-                "A DataSource wraps a pool that is not a bean, or is behind an aspect, and its database has row-level security. The starter"
-                        + " cannot see what that code sets, so a call can run as the tenant of an earlier call, dataSource={}, remedy={}",
-                source,
+        return new InvalidSettingException(
+                "The DataSource '" + source + "' " + finding + ", and the row-level security of its database reads "
+                        + settings + ". The starter cannot see what the " + code
+                        + " sets, so a call could run as the tenant of an earlier call.",
                 remedy);
     }
 }

@@ -12,8 +12,6 @@ import java.time.Duration;
  * @param lockTimeout maximum lock wait, unless the session sets its own; zero means no limit
  * @param timeLeft time until the deadline
  * @param readOnly whether the application has declared the local transaction read-only
- * @param paddedXaNames whether branches in MySQL and MariaDB get padded names
- * @param abortsOnIgnoredRollback whether a branch is refused if the server has ignored a stored procedure's ROLLBACK
  */
 public record BranchStart(
         Gid.Owner owner,
@@ -23,6 +21,4 @@ public record BranchStart(
         Duration lockTimeout,
         Duration timeLeft,
         boolean readOnly,
-        WaitReporter waits,
-        boolean paddedXaNames,
-        boolean abortsOnIgnoredRollback) {}
+        WaitReporter waits) {}

@@ -23,19 +23,16 @@ public final class DatabaseChecker {
 
     private final DataSource dataSource;
     private final Gid.Owner owner;
-    private final boolean paddedXaNames;
     private final DialectPart<DatabaseChecks> checks;
     private final BooleanSupplier needsPreparedTransactions;
     private volatile @Nullable DatabaseStatus lastStatus;
     private volatile boolean expectsFence = true;
 
     /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparedTransactions}. */
-    public DatabaseChecker(
-            DataSource dataSource, Gid.Owner owner, boolean paddedXaNames, BooleanSupplier needsPreparedTransactions) {
+    public DatabaseChecker(DataSource dataSource, Gid.Owner owner, BooleanSupplier needsPreparedTransactions) {
         this.needsPreparedTransactions = needsPreparedTransactions;
         this.dataSource = dataSource;
         this.owner = owner;
-        this.paddedXaNames = paddedXaNames;
         this.checks = new DialectPart<>(dataSource, Dialect::checks);
     }
 
@@ -43,7 +40,7 @@ public final class DatabaseChecker {
     public DatabaseStatus check() {
         // Read first, because the table may be created during the query.
         boolean expected = expectsFence;
-        DatabaseStatus status = checks.get().check(owner, paddedXaNames);
+        DatabaseStatus status = checks.get().check(owner);
         if (status.slots() == 0 && !needsPreparedTransactions.getAsBoolean()) {
             status = checks.get().withoutPrepareFindings(status);
         }

@@ -16,12 +16,8 @@ public interface DatabaseChecks {
     /** Checks that each connection keeps its server session. Called if {@link ConnectionMetadata#pooled} is true. */
     default void requireDedicatedSessions() throws SQLException {}
 
-    /**
-     * Queries the current state, in few round trips: this runs every second while branches are prepared.
-     *
-     * @param paddedXaNames whether this service pads the XA names of its new branches
-     */
-    DatabaseStatus check(Gid.Owner owner, boolean paddedXaNames);
+    /** Queries the current state, in few round trips: this runs every second while branches are prepared. */
+    DatabaseStatus check(Gid.Owner owner);
 
     /** Removes the findings that matter only to a service that needs prepared transactions. */
     default DatabaseStatus withoutPrepareFindings(DatabaseStatus status) {

@@ -2,9 +2,8 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.support.Recommended;
+import dev.concordat.participant.internal.support.OptOut;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
@@ -21,20 +20,18 @@ public final class Refusals {
                 transaction,
                 "a write outside a local transaction would be committed immediately and stay after an abort:"
                         + " put @Transactional on the method, " + joiningAdvice()
-                        + "or give up atomicity for such writes with"
-                        + " concordat.participant.allow-auto-commit-writes=true. The server ran the statement read-only"
+                        + "or give up atomicity for the write by calling it from " + OptOut.METHOD
+                        + ". The server ran the statement read-only"
                         + (cause == null ? "" : ": " + cause.getMessage()),
                 cause);
     }
 
     /** Names what the current transaction lacks for its statements to join without a local transaction. */
     private static String joiningAdvice() {
-        TransactionRules rules = BranchScope.current().map(BranchScope::rules).orElse(null);
-        if (rules == null || !rules.singleTransaction()) {
-            return "or set " + Recommended.SINGLE_TRANSACTION
-                    + " in the service that begins the transaction, and begin it without prepare = ON_RETURN, ";
-        }
-        return rules.joinsEveryStatement() ? "" : "or begin the transaction without prepare = ON_RETURN, ";
+        boolean preparesEarly = BranchScope.current()
+                .filter(scope -> scope.rules().singleTransaction() && !scope.isConversation())
+                .isPresent();
+        return preparesEarly ? "or begin the transaction without prepare = ON_RETURN, " : "";
     }
 
     public static BranchRefusedException autoCommitSessionChange(TransactionId transaction) {

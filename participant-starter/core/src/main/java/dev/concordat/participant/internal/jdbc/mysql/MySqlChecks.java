@@ -5,13 +5,10 @@ import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.internal.MySqlReplication;
 import dev.concordat.protocol.internal.ReplicationRisk;
 import dev.concordat.protocol.internal.XaName;
-import dev.concordat.protocol.internal.XaNames;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -35,7 +32,6 @@ final class MySqlChecks implements DatabaseChecks {
 
     private final MySqlDatabase database;
     private final XaRecover xaRecover;
-    private final WarnOnce warnedOfFormat = new WarnOnce();
 
     MySqlChecks(MySqlDatabase database) {
         this.database = database;
@@ -84,15 +80,12 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
-    public DatabaseStatus check(Gid.Owner owner, boolean paddedXaNames) {
+    public DatabaseStatus check(Gid.Owner owner) {
         var unused = database.jdbc().execute(database::leaveIfReplica);
         if (!hasFence()) {
             return new DatabaseStatus(DatabaseStatus.UNLIMITED, List.of(), List.of(missingFence()), 0);
         }
         XaRecover.Listing listing = xaRecover.list(owner);
-        if (!paddedXaNames) {
-            warnOfOtherFormat(listing);
-        }
         List<String> names = Stream.concat(
                         listing.owned().stream().map(branch -> branch.gid().format()),
                         listing.others().stream().map(XaName::toString))
@@ -100,23 +93,6 @@ final class MySqlChecks implements DatabaseChecks {
         long oldest =
                 listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
         return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, List.of(), oldest);
-    }
-
-    /** Padded names sort consistently with unpadded ones, so they are no risk. */
-    private void warnOfOtherFormat(XaRecover.Listing listing) {
-        Stream.concat(
-                        listing.owned().stream().map(branch -> Xid.of(branch.gid(), database.schema())),
-                        listing.others().stream())
-                .filter(xid -> xid.format() != XaNames.FORMAT_ID && !xid.isPadded())
-                .findFirst()
-                .filter(xid -> !database.isMariaDb() && warnedOfFormat.tryAcquire())
-                .ifPresent(xid -> LOG.warn(
-                        "The MySQL server has XA transactions with another format id, so its crash recovery can lose prepared"
-                                + " branches. Upgrade every service on this server, set "
-                                + Recommended.forFlag("concordat.participant.padded-xa-names")
-                                + " in each, and then run FLUSH BINARY LOGS, database={}, formatId={}",
-                        database.schema(),
-                        xid.format()));
     }
 
     private boolean hasFence() {

@@ -25,7 +25,7 @@ final class MySqlRefusals {
                     + " bulk updates and deletes, set spring.jpa.properties.hibernate.query.mutation_strategy to"
                     + " org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy";
 
-    static final String IGNORED_ROLLBACK =
+    private static final String IGNORED_ROLLBACK =
             "a stored procedure has run ROLLBACK, which has no effect in an XA transaction. Let the procedure use"
                     + " SAVEPOINT and ROLLBACK TO SAVEPOINT instead of START TRANSACTION, COMMIT and ROLLBACK";
 
@@ -146,11 +146,10 @@ final class MySqlRefusals {
                 "Branch " + key.branch() + " of transaction " + key.transaction() + " has waited too long for a lock"
                         + " (concordat.participant.lock-timeout, or the session's innodb_lock_wait_timeout): "
                         + e.getMessage()
-                        + sibling.map(
-                                        other -> ". Branch " + other.branch()
-                                                + " of the same transaction is prepared in this database and"
-                                                + " holds its locks until the outcome. If both use the same rows, do both in one local transaction, or"
-                                                + " begin the global transaction with prepare = ON_REQUEST (concordat.prepare=on-request)")
+                        + sibling.map(other -> ". Branch " + other.branch()
+                                        + " of the same transaction is prepared in this database and"
+                                        + " holds its locks until the outcome. If both use the same rows, do both in one local transaction, or"
+                                        + " begin the global transaction with prepare = ON_REQUEST")
                                 .orElse(""),
                 "40001",
                 e.getErrorCode(),

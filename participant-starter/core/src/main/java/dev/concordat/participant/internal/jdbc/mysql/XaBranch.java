@@ -219,7 +219,7 @@ final class XaBranch implements OpenBranch {
     /** The gid must map to the XA name, so the real timeout is in the fence row. */
     @Override
     public Duration timeout(Duration timeLeft) {
-        return Xid.gidTimeout(start.paddedXaNames());
+        return Xid.PADDED;
     }
 
     @Override
@@ -232,18 +232,13 @@ final class XaBranch implements OpenBranch {
                 throw Refusals.sessionSwitched(key.transaction());
             }
         }
-        ignoredRollbacks.find(connection).ifPresent(this::onIgnoredRollback);
-        if (start.abortsOnIgnoredRollback() && ignoredRollbacks.isInconclusive(connection)) {
+        ignoredRollbacks.find(connection).ifPresent(procedures -> {
+            throw MySqlRefusals.ignoredRollback(key, procedures);
+        });
+        if (ignoredRollbacks.isInconclusive(connection)) {
             throw MySqlRefusals.uncheckedRollback(key);
         }
         return writes.arePossible();
-    }
-
-    private void onIgnoredRollback(String procedures) {
-        if (start.abortsOnIgnoredRollback()) {
-            throw MySqlRefusals.ignoredRollback(key, procedures);
-        }
-        schema.warnings().onIgnoredRollback(key, procedures);
     }
 
     /** A rollback, so that nothing can take effect before the decision. It fails if the transaction was ended by other means. */

@@ -59,7 +59,7 @@ final class XaTransaction {
         this.resetsLockTimeout = mariaDb && lockTimeoutSeconds > 0;
         this.xa = new XaStatements(
                 mariaDb,
-                Xid.of(new Gid(start.owner(), key, Xid.gidTimeout(start.paddedXaNames())), database.schema()),
+                Xid.of(new Gid(start.owner(), key, Xid.PADDED), database.schema()),
                 resetsLockTimeout ? List.of(LockTimeouts.reset(lockTimeoutSeconds)) : List.of());
     }
 

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.detection.CallSites;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import java.util.List;
 import org.slf4j.Logger;
@@ -24,18 +23,6 @@ final class XaWarnings {
                     "A statement was refused: " + MySqlRefusals.TEMPORARY_TABLE + ", transaction={}, at={}",
                     key.transaction(),
                     site);
-        }
-    }
-
-    void onIgnoredRollback(BranchKey key, String procedures) {
-        if (warned.tryAcquire("rollback " + procedures)) {
-            LOG.warn(
-                    "A branch is kept although " + MySqlRefusals.IGNORED_ROLLBACK
-                            + ". To abort such transactions, set "
-                            + Recommended.forFlag("concordat.participant.abort-on-ignored-rollback") + ","
-                            + " transaction={}, procedures={}",
-                    key.transaction(),
-                    procedures);
         }
     }
 }

@@ -15,17 +15,13 @@ import java.util.Optional;
  */
 final class Xid {
 
-    private static final Duration UNPADDED = Duration.ofMillis(XaNames.FORMAT_ID);
-
-    /** Exceeds every format id, because a starter up to 0.6 may have used the largest one for an unpadded name. */
-    private static final Duration PADDED = Duration.ofMillis(Integer.MAX_VALUE + 1L);
+    /**
+     * What the gid of a padded name has in place of its timeout. It exceeds every format id, because a stored unpadded name
+     * may have the largest one.
+     */
+    static final Duration PADDED = Duration.ofMillis(Integer.MAX_VALUE + 1L);
 
     private Xid() {}
-
-    /** Returns what the gid of a new branch has in place of its timeout. */
-    static Duration gidTimeout(boolean padded) {
-        return padded ? PADDED : UNPADDED;
-    }
 
     static XaName of(Gid gid, String schema) {
         String gtrid = gid.key().transaction() + ":" + gid.key().branch();

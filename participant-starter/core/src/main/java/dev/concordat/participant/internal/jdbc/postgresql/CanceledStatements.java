@@ -49,7 +49,7 @@ final class CanceledStatements {
                         + " of the same transaction has prepared and will hold until the outcome, so it"
                         + " would wait forever. Do both in one local transaction (@Transactional on the"
                         + " method that does both, or one call instead of two), or begin the global"
-                        + " transaction with prepare = ON_REQUEST (concordat.prepare=on-request), so"
+                        + " transaction with prepare = ON_REQUEST, so"
                         + " that later calls continue in the same local transaction",
                 e);
     }

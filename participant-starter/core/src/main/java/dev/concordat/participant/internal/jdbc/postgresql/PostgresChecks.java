@@ -86,7 +86,7 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public DatabaseStatus check(Gid.Owner owner, boolean paddedXaNames) {
+    public DatabaseStatus check(Gid.Owner owner) {
         return IndependentJdbc.of(dataSource)
                 .query(
                         STATUS_QUERY,

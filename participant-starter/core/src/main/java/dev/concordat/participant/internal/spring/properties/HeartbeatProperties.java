@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.spring.properties;
 
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
@@ -16,18 +16,21 @@ import org.springframework.core.env.Environment;
  * The heartbeats of the transactions that this service begins.
  *
  * @param heartbeatTimeout Time without a heartbeat after which the coordinators abort a transaction that this service began, so
- *     that its callees' rows and its locks are freed if the service is killed, frozen or cut off. From 3s to 1d, or off. 5s with
- *     concordat.defaults 2027-3.
+ *     that its callees' rows and its locks are freed if the service is killed, frozen or cut off. From 3s to 1d, or off.
  */
 @ConfigurationProperties("concordat")
-public record HeartbeatProperties(@DefaultValue("off") String heartbeatTimeout) {
+public record HeartbeatProperties(@DefaultValue("5s") String heartbeatTimeout) {
 
     /** YAML reads an unquoted {@code off} as {@code false}. */
     private static final Set<String> OFF = Set.of("off", "false", "0", "0s");
 
-    /** Reads the property, which {@link Defaults} can select; empty if heartbeats are off. */
+    public static HeartbeatProperties read(Environment environment) {
+        return Binder.get(environment).bindOrCreate("concordat", HeartbeatProperties.class);
+    }
+
+    /** Reads the property; empty if heartbeats are off. */
     public static Optional<Duration> timeout(Environment environment) {
-        return Defaults.get(environment, HeartbeatTerms.PROPERTY, String.class)
+        return Optional.of(read(environment).heartbeatTimeout())
                 .map(String::strip)
                 .filter(text -> !OFF.contains(text.toLowerCase(Locale.ROOT)))
                 .map(HeartbeatProperties::parse);

@@ -1,9 +1,7 @@
 package dev.concordat.participant.internal.spring.properties;
 
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.protocol.internal.UserInput;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -17,13 +15,13 @@ import org.springframework.core.env.Environment;
  * @param acceptUnsigned Whether a service with secrets still accepts and counts unsigned calls. Use it only while you introduce
  *     the secrets.
  * @param acceptTickets Whether plain REST callers may put their requests into a transaction that they have begun at the
- *     coordinators. True with concordat.defaults; otherwise only a service without secrets accepts them.
+ *     coordinators.
  */
 @ConfigurationProperties("concordat.propagation")
 public record SignatureProperties(
         @DefaultValue List<String> secrets,
         @DefaultValue("false") boolean acceptUnsigned,
-        @Nullable Boolean acceptTickets) {
+        @DefaultValue("true") boolean acceptTickets) {
 
     public SignatureProperties {
         secrets = secrets.stream()
@@ -32,20 +30,9 @@ public record SignatureProperties(
                 .toList();
     }
 
-    /** Applies the default of {@link #acceptTickets}: a service with secrets has promised to refuse unsigned calls. */
-    public boolean allowsTickets() {
-        return acceptTickets == null ? secrets.isEmpty() : acceptTickets;
-    }
-
     /** Reads the properties. They are no bean, so that Actuator does not list them. */
     public static SignatureProperties read(Environment environment) {
-        SignatureProperties bound =
-                Binder.get(environment).bindOrCreate("concordat.propagation", SignatureProperties.class);
-        return new SignatureProperties(
-                bound.secrets(),
-                bound.acceptUnsigned(),
-                Defaults.get(environment, "concordat.propagation.accept-tickets", Boolean.class)
-                        .orElse(null));
+        return Binder.get(environment).bindOrCreate("concordat.propagation", SignatureProperties.class);
     }
 
     @Override

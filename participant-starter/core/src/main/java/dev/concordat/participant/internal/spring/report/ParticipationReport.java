@@ -1,15 +1,12 @@
 package dev.concordat.participant.internal.spring.report;
 
+import dev.concordat.participant.internal.spring.properties.DeadlockProperties;
+import dev.concordat.participant.internal.spring.properties.HeartbeatProperties;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
-import dev.concordat.participant.internal.spring.properties.ProcedureProperties;
+import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.properties.ThreadsProperties;
-import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
-import dev.concordat.participant.internal.spring.properties.XaNameProperties;
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.protocol.internal.BuildVersion;
-import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,32 +34,20 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
         LOG.info(
-                "Concordat started, version={}, defaults={}, singleTransaction={}, contextlessWork={}, missingTransactional={},"
-                        + " paddedXaNames={}, acceptTickets={}, abortOnUndoneCall={}, undeclaredSessionSettings={},"
-                        + " mysqlDeadlockDetection={}, rocketmqOutbox={}, resetSettingsBetweenCalls={},"
-                        + " abortOnIgnoredRollback={}, heartbeatTimeout={}, gracefulShutdown={},"
-                        + " rejectUndeclaredBehindAspect={}",
+                "Concordat started, version={}, contextlessWork={}, missingTransactional={}, acceptTickets={}, undeclaredSessionSettings={},"
+                        + " mysqlDeadlockDetection={}, heartbeatTimeout={}",
                 BuildVersion.current(),
-                Defaults.selected(environment).orElse("none"),
-                SingleTransactionProperties.isSet(environment),
-                ThreadsProperties.readContextlessWork(environment).name().toLowerCase(Locale.ROOT),
-                MissingTransactionalProperties.read(environment)
-                        .missingTransactional()
-                        .name()
-                        .toLowerCase(Locale.ROOT),
-                XaNameProperties.isSet(environment),
-                SignatureProperties.read(environment).allowsTickets(),
-                UndoneCallProperties.isSet(environment),
-                Defaults.get(environment, "concordat.participant.undeclared-session-settings", String.class)
-                        .orElse("warn"),
-                Defaults.isSet(environment, "concordat.participant.mysql-deadlock-detection"),
-                Defaults.isSet(environment, "concordat.outbox.rocketmq"),
-                Defaults.isSet(environment, "concordat.participant.reset-settings-between-calls"),
-                ProcedureProperties.isSet(environment),
-                Defaults.get(environment, HeartbeatTerms.PROPERTY, String.class).orElse("off"),
-                Defaults.isSet(environment, "concordat.participant.graceful-shutdown"),
-                Defaults.isSet(environment, "concordat.participant.reject-undeclared-behind-aspect"));
+                lowerCase(ThreadsProperties.readContextlessWork(environment)),
+                lowerCase(MissingTransactionalProperties.read(environment).missingTransactional()),
+                SignatureProperties.read(environment).acceptTickets(),
+                lowerCase(SessionSettingsProperties.read(environment).undeclaredSessionSettings()),
+                DeadlockProperties.isSet(environment),
+                HeartbeatProperties.read(environment).heartbeatTimeout());
         sources.orderedStream().forEach(ParticipationReport::log);
+    }
+
+    private static String lowerCase(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
     }
 
     /** The report must never fail the startup; an inspected bean may be a mock. */

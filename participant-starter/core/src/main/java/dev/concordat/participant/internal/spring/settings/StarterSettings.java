@@ -1,8 +1,13 @@
 package dev.concordat.participant.internal.spring.settings;
 
-import dev.concordat.participant.internal.support.Recommended;
+import dev.concordat.protocol.internal.UserInput;
 import dev.concordat.protocol.internal.settings.SettingFinding;
+import dev.concordat.protocol.internal.settings.SettingFinding.Severity;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -11,55 +16,67 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /**
  * Reports {@code concordat.*} keys that would be ignored or misread. An unknown key is normally a warning, because the
  * application may use the prefix too. A near miss of a security property stops the start: it would leave that protection off.
+ * So does a removed property or value that asks for another behaviour. Runs before any bean is created.
  */
 public final class StarterSettings {
 
     private static final Logger LOG = LoggerFactory.getLogger(StarterSettings.class);
     private static final String ENABLED = "concordat.enabled";
     private static final String DISCOVERY_TYPE = "concordat.discovery.type";
-    private static final String SINGLE_TRANSACTION = "concordat.single-transaction";
+
+    /** The properties that reject the value {@code warn}, with what its warnings ask for. */
+    private static final Map<String, String> WITHOUT_WARN = Map.of(
+            "concordat.participant.missing-transactional",
+            "add @Transactional to the methods that its warnings name",
+            "concordat.participant.undeclared-session-settings",
+            "set concordat.participant.session-settings as its warnings say");
 
     private StarterSettings() {}
 
     public static void check(ConfigurableEnvironment environment) {
         checkEnabled(environment.getProperty(ENABLED, "true"));
-        var unused = Defaults.selected(environment);
         checkDiscoveryType(environment.getProperty(DISCOVERY_TYPE, ""));
-        for (SettingFinding finding : SettingsCheck.run(environment, "", StarterSettings::isSecurity, false)) {
-            String problem = finding.key() + ": " + finding.problem() + ". " + finding.remedy() + ".";
-            if (finding.fatal()) {
-                throw new InvalidSettingException(problem, "Correct or remove " + finding.key() + ".");
-            }
-            LOG.warn("A property needs attention, problem={}", problem);
+        Map<Severity, List<SettingFinding>> findings = Stream.concat(
+                        SettingsCheck.run(environment, "", StarterSettings::isSecurity, false).stream(),
+                        findWarnValues(environment))
+                .collect(Collectors.groupingBy(SettingFinding::severity));
+        findings.getOrDefault(Severity.WARNING, List.of())
+                .forEach(finding -> LOG.warn("A property needs attention, problem={}", describe(finding)));
+        List<SettingFinding> fatal = findings.get(Severity.FATAL);
+        if (fatal != null) {
+            throw new InvalidSettingException(
+                    fatal.stream().map(StarterSettings::describe).collect(Collectors.joining("\n")),
+                    "Correct or remove " + keys(fatal) + ".");
         }
-        checkPrepare(environment);
-        checkDefaults(environment);
-    }
-
-    /** Every set has a value for the property, so it is absent only if the application has chosen neither. */
-    private static void checkDefaults(ConfigurableEnvironment environment) {
-        if (Defaults.get(environment, SINGLE_TRANSACTION, String.class)
-                .orElse("")
-                .isBlank()) {
-            LOG.warn(
-                    "concordat.defaults is not set, so this service has the oldest behaviour instead of the recommended one. Set "
-                            + Recommended.DEFAULTS
-                            + "; in an existing service, read the upgrade notes first. To keep the"
-                            + " present behaviour without this warning, set " + SINGLE_TRANSACTION + "=false");
+        List<SettingFinding> redundant = findings.get(Severity.REDUNDANT);
+        if (redundant != null) {
+            LOG.info(
+                    "Some properties have no effect in this version. Remove them when no instance of 0.11.0 can start"
+                            + " with this configuration, even after a rollback, properties={}",
+                    keys(redundant));
         }
     }
 
-    private static void checkPrepare(ConfigurableEnvironment environment) {
-        String prepare =
-                Binder.get(environment).bind("concordat.prepare", String.class).orElse(null);
-        if (prepare != null
-                && prepare.strip().matches("(?i)on[-_]?return")
-                && Defaults.isSet(environment, SINGLE_TRANSACTION)) {
-            LOG.warn(
-                    "A property needs attention, problem={}",
-                    "concordat.prepare=on-return is ignored, because concordat.single-transaction is true. Remove it,"
-                            + " and select early prepare per method with @GlobalTransactional(prepare = Prepare.ON_RETURN).");
-        }
+    private static Stream<SettingFinding> findWarnValues(ConfigurableEnvironment environment) {
+        Binder binder = Binder.get(environment);
+        return WITHOUT_WARN.keySet().stream()
+                .sorted()
+                .filter(name -> UserInput.trim(binder.bind(name, String.class).orElseGet(() -> ""))
+                        .equalsIgnoreCase("warn"))
+                .map(name -> new SettingFinding(
+                        name,
+                        "its value 'warn' was removed",
+                        "On 0.11.0, " + WITHOUT_WARN.get(name)
+                                + ", and then remove the property. To switch the check off, set it to allow",
+                        Severity.FATAL));
+    }
+
+    private static String describe(SettingFinding finding) {
+        return finding.key() + ": " + finding.problem() + ". " + finding.remedy() + ".";
+    }
+
+    private static String keys(List<SettingFinding> findings) {
+        return findings.stream().map(SettingFinding::key).distinct().collect(Collectors.joining(", "));
     }
 
     private static boolean isSecurity(String property) {

@@ -229,6 +229,11 @@ public final class BranchScope {
         return rules.prepareMode();
     }
 
+    /** Whether local transactions may be held open, on a connection that other calls have used before. */
+    public boolean isConversation() {
+        return prepareMode() == PrepareMode.ON_REQUEST;
+    }
+
     /** Returns the rules that the initiator has chosen. */
     public TransactionRules rules() {
         return rules;

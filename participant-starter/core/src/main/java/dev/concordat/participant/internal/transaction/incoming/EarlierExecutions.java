@@ -50,10 +50,10 @@ public final class EarlierExecutions {
     }
 
     /** Makes a repeat report the held branches that an earlier execution has reached. */
-    void onOpen(TransactionHeader call, BranchScope scope, boolean mayHold) {
+    void onOpen(TransactionHeader call, BranchScope scope) {
         BranchKey key = scope.key(call.branch());
         calls.get(key).ifPresent(scope.branches()::replaceExecution);
-        if (mayHold || call.prepare() == PrepareMode.ON_REQUEST) {
+        if (call.prepare() == PrepareMode.ON_REQUEST) {
             calls.put(key, scope.branches());
             return;
         }

@@ -19,9 +19,6 @@ public interface HolderLocator {
      */
     record Holder(String instance, @Nullable URI base) {}
 
-    /** Returns whether this participant keeps local transactions open even if the caller did not request it. */
-    boolean mayHold();
-
     /** Returns whether this instance holds the transaction. */
     boolean isHeldLocally(TransactionId transaction);
 
@@ -38,7 +35,7 @@ public interface HolderLocator {
 
     /** Returns the instance that must handle this call, or empty if this one may. */
     default Optional<Holder> findOtherHolder(TransactionHeader header, CallParameters parameters) {
-        boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST || mayHold();
+        boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST;
         HolderList list = parameters.holderList();
         if (!mayBeHeld || (list != null && isOnlyCandidate(list)) || isHeldLocally(header.transaction())) {
             return Optional.empty();

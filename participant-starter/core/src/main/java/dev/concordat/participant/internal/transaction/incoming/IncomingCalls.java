@@ -167,7 +167,7 @@ public final class IncomingCalls {
             throw new CallRejectedException(Problem.notAccepting(refusal));
         }
         knownHeaders.recordReceived(header);
-        earlier.onOpen(header, scope, holderLocator.mayHold());
+        earlier.onOpen(header, scope);
         IncomingCall call =
                 new IncomingCall(scope, withdrawal, header.redirectsReported(), header.acceptsCompactBranches());
         call.compareWith(earlier);
@@ -182,7 +182,7 @@ public final class IncomingCalls {
         Holders holders = parameters.holders();
         return holders != null
                 && holders.participants().contains(participant.value())
-                && (header.prepare() == PrepareMode.ON_REQUEST || holderLocator.mayHold())
+                && header.prepare() == PrepareMode.ON_REQUEST
                 && !holderLocator.isHeldLocally(header.transaction())
                 && !holderLocator.hasEndedLocally(header.transaction());
     }

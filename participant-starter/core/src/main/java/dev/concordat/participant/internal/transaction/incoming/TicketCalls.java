@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.internal.coordinator.client.TicketClient;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.protocol.ParticipantName;
@@ -46,7 +45,7 @@ public final class TicketCalls {
                     "tickets-not-accepted",
                     "Plain REST callers are not accepted",
                     "this service accepts only the transactions of other services; nothing was done. Its owner can"
-                            + " allow yours with " + Recommended.forFlag(SETTING));
+                            + " allow yours with " + SETTING + "=true");
         }
         TicketContext context = parse(value);
         if (!awaitTurn()) {

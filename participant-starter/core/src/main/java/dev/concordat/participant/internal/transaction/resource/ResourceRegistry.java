@@ -42,11 +42,9 @@ public final class ResourceRegistry {
 
     /** Creates a registry in which every branch id refers to one resource. */
     static ResourceRegistry forSingleResource(DefaultResource resource) {
-        StoredKeys unused = new StoredKeys(
-                () -> {
-                    throw new IllegalStateException("A default resource stores no keys");
-                },
-                false);
+        StoredKeys unused = new StoredKeys(() -> {
+            throw new IllegalStateException("A default resource stores no keys");
+        });
         ResourceRegistry registry = new ResourceRegistry(resource, List::of, unused);
         registry.setFallback(name -> Optional.of(resource));
         return registry;

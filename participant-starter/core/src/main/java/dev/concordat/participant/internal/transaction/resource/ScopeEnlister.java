@@ -22,7 +22,6 @@ public final class ScopeEnlister implements Enlister {
 
     private final Predicate<String> registered;
     private final Function<BranchScope, @Nullable String> admission;
-    private final boolean omitsDefaultCluster;
     private final ContextlessWork contextless;
 
     /**
@@ -30,18 +29,15 @@ public final class ScopeEnlister implements Enlister {
      *
      * @param registered whether phase two has a resource of that name
      * @param admission returns why no branch of the transaction may begin now, or null if one may
-     * @param omitsDefaultCluster see {@link StoredKeys}
      * @param contextless handles tasks without a transaction context
      */
     public ScopeEnlister(
             Predicate<String> registered,
             Function<BranchScope, @Nullable String> admission,
-            boolean omitsDefaultCluster,
             ContextlessWork contextless) {
         this.contextless = contextless;
         this.registered = registered;
         this.admission = admission;
-        this.omitsDefaultCluster = omitsDefaultCluster;
     }
 
     @Override
@@ -62,11 +58,8 @@ public final class ScopeEnlister implements Enlister {
             throw refused;
         }
         BranchId branch = open(scope, resource.name(), operation);
-        return Optional.of(new ScopeEnlistment(
-                scope,
-                branch,
-                LocalWorkResolver.of(operation),
-                !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
+        return Optional.of(
+                new ScopeEnlistment(scope, branch, LocalWorkResolver.of(operation), StoredKeys.appliesTo(resource)));
     }
 
     private static BranchId open(BranchScope scope, String resource, String operation) {

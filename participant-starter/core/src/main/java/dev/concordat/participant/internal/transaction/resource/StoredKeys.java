@@ -17,10 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between the keys inside the starter, which omit the default cluster, and those that resources store, which must survive
  * a change of the default. The standard cluster stays unnamed while it is the default, so that older starters find the same keys.
- *
- * @param omitsDefault whether any default cluster stays unnamed in new keys
  */
-public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
+public record StoredKeys(Supplier<Clusters> clusters) {
 
     private static final Duration INQUIRY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -38,16 +36,12 @@ public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
     }
 
     BranchKey stored(BranchKey key) {
-        return omitsDefault ? key : withDefaultCluster(key);
+        return stored(key, clusters.get().defaultCluster().id());
     }
 
     /** Returns the form that an instance with another version or configuration may have stored. */
     BranchKey alternative(BranchKey key) {
-        return stored(key).cluster() == null ? withDefaultCluster(key) : withCluster(null, key);
-    }
-
-    private BranchKey withDefaultCluster(BranchKey key) {
-        return stored(key, clusters.get().defaultCluster().id());
+        return withCluster(null, key);
     }
 
     private static BranchKey withCluster(@Nullable String cluster, BranchKey key) {

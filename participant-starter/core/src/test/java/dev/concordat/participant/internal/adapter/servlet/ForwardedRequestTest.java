@@ -54,7 +54,6 @@ class ForwardedRequestTest {
     private final List<String> received = new CopyOnWriteArrayList<>();
     private final List<HolderLocator.Holder> reached = new ArrayList<>();
     private final HttpServer holder;
-    private boolean mayHold;
     private boolean here;
 
     ForwardedRequestTest() throws IOException {
@@ -84,10 +83,6 @@ class ForwardedRequestTest {
     private boolean forward(MockHttpServletRequest request, TransactionHeader header, @Nullable URI base)
             throws IOException {
         HolderLocator holderLocator = new HolderLocator() {
-            @Override
-            public boolean mayHold() {
-                return mayHold;
-            }
 
             @Override
             public boolean isHeldLocally(TransactionId transaction) {
@@ -206,15 +201,6 @@ class ForwardedRequestTest {
     }
 
     @Test
-    void serviceThatHoldsByConfigurationForwardsOnReturnCalls() throws IOException {
-        mayHold = true;
-
-        assertThat(forward(request(), HEADER.withPrepare(PrepareMode.ON_RETURN), base()))
-                .isTrue();
-        assertThat(received).hasSize(1);
-    }
-
-    @Test
     void conversationReachesEachOfAHundredInstancesInOneHop() throws IOException {
         Map<String, String> instances = new LinkedHashMap<>();
         for (int i = 100; i > 0; i--) {
@@ -227,8 +213,7 @@ class ForwardedRequestTest {
         when(dataSources.entries()).thenReturn(List.of(new DatabaseEntry(mock(), database, mock())));
         RequestForwarder forwarder = new RequestForwarder(
                 "i-0",
-                new JdbcHolderLocator(
-                        new ParticipantName("bank"), PrepareMode.ON_RETURN, () -> dataSources, () -> coordinators),
+                new JdbcHolderLocator(new ParticipantName("bank"), () -> dataSources, () -> coordinators),
                 Signatures.NONE,
                 null);
 

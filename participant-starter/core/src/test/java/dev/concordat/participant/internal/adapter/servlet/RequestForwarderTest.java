@@ -53,10 +53,6 @@ class RequestForwarderTest {
 
     private HolderLocator heldAt(@Nullable URI base) {
         return new HolderLocator() {
-            @Override
-            public boolean mayHold() {
-                return false;
-            }
 
             @Override
             public boolean isHeldLocally(TransactionId transaction) {

@@ -113,16 +113,6 @@ class BranchStartTest {
         assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
-    @Test
-    void writesOutsideOfALocalTransactionCanBeAllowed() throws SQLException {
-        fixture.autoCommitWrites = true;
-        connection.setAutoCommit(true);
-
-        update(connection, INSERT);
-
-        assertThat(fixture.server.sent()).containsExactly(INSERT);
-    }
-
     /** The notification would be delivered immediately. */
     @Test
     void notifyingFunctionIsRejectedOutsideALocalTransaction() throws SQLException {

@@ -76,19 +76,6 @@ class JoinedStatementsTest {
     }
 
     @Test
-    void allowedAutoCommitWriteStaysOutsideWhileQueriesJoin() throws SQLException {
-        fixture.autoCommitWrites = true;
-        try (Connection local = fixture.connection()) {
-            ScriptedJdbcFixture.update(local, INSERT);
-            local.commit();
-        }
-        int held = server.session();
-
-        assertThat(execute(INSERT)).isNotEqualTo(held);
-        assertThat(execute("select 1")).isEqualTo(held);
-    }
-
-    @Test
     void laterCallAbortsIfAnotherInstanceHoldsTheTransactionToo() throws SQLException {
         execute(INSERT);
         server.returnValue("application_name like", "held " + ID.value() + " i-2");

@@ -31,8 +31,6 @@ class StatementPlanTest {
             single | EXECUTE          | AUTO_COMMIT READ_ONLY_ACCOUNT                                | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT REPLICA                                          | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT REPLICA HELD                                     | HELD_STATEMENT
-            single | EXECUTE          | AUTO_COMMIT AUTO_COMMIT_WRITES_ALLOWED HELD                  | GUARDED_STATEMENT
-            single | EXECUTE          | AUTO_COMMIT AUTO_COMMIT_WRITES_ALLOWED HELD QUERY            | HELD_STATEMENT
             single | EXECUTE          | AUTO_COMMIT LIBRARY_CALLER HELD                              | INDEPENDENT_STATEMENT
             single | EXECUTE          | AUTO_COMMIT INDEPENDENT_WORK HELD                            | GUARDED_STATEMENT
             single | CREATE EXECUTE   | AUTO_COMMIT CHANGES_SESSION                                  | REFUSED_SESSION_CHANGE
@@ -69,7 +67,6 @@ class StatementPlanTest {
             single | EXECUTE          | AUTO_COMMIT QUERY REPLICA READS_CONFLICT                     | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT READ_ONLY_POOL      | GUARDED_STATEMENT
             single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT RESERVE_POOL        | GUARDED_STATEMENT
-            single | EXECUTE          | AUTO_COMMIT QUERY PRIMARY READS_CONFLICT AUTO_COMMIT_WRITES_ALLOWED | GUARDED_STATEMENT
             single | CREATE EXECUTE   | DECLARED_READ_ONLY PRIMARY READS_CONFLICT                    | HELD_TRANSACTION
             single | EXECUTE          | READ_ONLY_ACCOUNT READS_CONFLICT                             | EARLY_BRANCH
             held   | EXECUTE          | DECLARED_READ_ONLY PRIMARY READS_CONFLICT                    | EARLY_BRANCH

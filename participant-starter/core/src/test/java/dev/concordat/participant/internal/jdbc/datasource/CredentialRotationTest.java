@@ -61,7 +61,7 @@ class CredentialRotationTest {
             },
             (database, abortStartup) -> {},
             database -> {},
-            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO, false));
+            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
 
     private final ScriptedDatabase server =
             new ScriptedDatabase("app").withIdentity(1, "app", false).withSlots(10);

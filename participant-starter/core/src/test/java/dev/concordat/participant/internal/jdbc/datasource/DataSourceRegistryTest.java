@@ -28,7 +28,6 @@ import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,7 +54,7 @@ class DataSourceRegistryTest {
             (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), JdbcDefaults.callbacks(), held, slots),
             (database, abortStartup) -> events.add("start " + database.source()),
             database -> events.add("complete " + database.source()),
-            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO, false));
+            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
 
     private final ScriptedDatabase orders =
             new ScriptedDatabase("app").withIdentity(1, "app", false).withSlots(10);
@@ -327,8 +326,7 @@ class DataSourceRegistryTest {
     /** Works in a global transaction, on a connection to the given database. */
     private void work(ScriptedDatabase database) throws SQLException {
         BranchEnlistment enlistment = new BranchEnlistment(
-                () -> new BranchSettings(
-                        OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE, false),
+                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), WaitReporter.NONE),
                 () -> databases,
                 JdbcDefaults::callbacks,
                 TestDefaults::allowedWrites,

@@ -37,8 +37,7 @@ class InactiveScopeDataSourceTest {
                     1,
                     Duration.ofSeconds(1),
                     new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO, 50)),
-                    Duration.ZERO,
-                    false));
+                    Duration.ZERO));
 
     @BeforeEach
     void start() {

@@ -20,7 +20,6 @@ import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
@@ -49,7 +48,7 @@ class JdbcHolderLocatorTest {
     private final DataSourceRegistry dataSources = mock();
     private final CoordinatorClient coordinators = mock();
     private final ParticipantDirectory participants = mock();
-    private final JdbcHolderLocator holders = holders(PrepareMode.ON_REQUEST);
+    private final JdbcHolderLocator holders = holders();
     private final DatabaseEntry reachable;
 
     JdbcHolderLocatorTest() {
@@ -62,9 +61,9 @@ class JdbcHolderLocatorTest {
         when(dataSources.entries()).thenReturn(List.of(reachable));
     }
 
-    private JdbcHolderLocator holders(PrepareMode prepare) {
+    private JdbcHolderLocator holders() {
         when(coordinators.participants()).thenReturn(participants);
-        return new JdbcHolderLocator(BANK, prepare, () -> dataSources, () -> coordinators);
+        return new JdbcHolderLocator(BANK, () -> dataSources, () -> coordinators);
     }
 
     private void givenRegistered(String instance, String url) {
@@ -117,12 +116,6 @@ class JdbcHolderLocatorTest {
         assertThat(holders.isHeldLocally(ID)).isFalse();
         when(held.holds(ID)).thenReturn(true);
         assertThat(holders.isHeldLocally(ID)).isTrue();
-    }
-
-    @Test
-    void onlyOnRequestModeHoldsWithoutTheCallersRequest() {
-        assertThat(holders.mayHold()).isTrue();
-        assertThat(holders(PrepareMode.ON_RETURN).mayHold()).isFalse();
     }
 
     @ParameterizedTest

@@ -16,8 +16,7 @@ class DetachedBranchesTest {
     private final DetachedBranches detached = new DetachedBranches();
 
     private static Gid gid(int branch) {
-        return new Gid(
-                JdbcFixture.OWNER, new BranchKey(ID, new BranchId(Integer.toString(branch))), Xid.gidTimeout(false));
+        return new Gid(JdbcFixture.OWNER, new BranchKey(ID, new BranchId(Integer.toString(branch))), Xid.PADDED);
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.XaName;
+import dev.concordat.protocol.internal.XaNames;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,10 @@ class XidTest {
     @CsvSource({"false, 59, 1131376227", "true, 64, 2147483647"})
     void longestNamesFitTheServersLimits(boolean padded, int gtridLength, long formatId) {
         Gid.Owner owner = new Gid.Owner("c".repeat(53), new ParticipantName("p".repeat(63)));
-        Gid gid = new Gid(owner, KEY.withBranch(new BranchId("b".repeat(32))), Xid.gidTimeout(padded));
+        Gid gid = new Gid(
+                owner,
+                KEY.withBranch(new BranchId("b".repeat(32))),
+                padded ? Xid.PADDED : Duration.ofMillis(XaNames.FORMAT_ID));
 
         XaName xid = Xid.of(gid, "s".repeat(64));
 

@@ -46,7 +46,6 @@ class PostgresChecksTest {
         DatabaseChecker checker = new DatabaseChecker(
                 new ScriptedDatabase("app").withSlots(5),
                 new Gid.Owner("concordat", new ParticipantName("bank")),
-                false,
                 () -> true);
         assertThat(checker.lastStatus()).isNull();
 
