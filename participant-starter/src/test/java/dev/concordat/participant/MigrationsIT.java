@@ -69,7 +69,6 @@ class MigrationsIT {
                 "spring.flyway.locations=classpath:db/participant,classpath:db/locks-flyway",
                 "spring.flyway.baseline-on-migrate=true",
                 "spring.flyway.baseline-version=0",
-                "concordat.strict=true",
                 "concordat.participant.initialize-schema=never")) {
             bank.bean(FencingTokens.class);
 

@@ -77,7 +77,7 @@ class WritesOutsideIT {
     @Test
     void warningSaysThatOnlyWarnModeAllowsTheWriteOfAPoolTask(CapturedOutput output) throws Exception {
         ExecutorService pool = Executors.newSingleThreadExecutor();
-        try (RunningNotes app = RunningNotes.start("app", coordinator, RunningNotes.EARLY_PREPARE)) {
+        try (RunningNotes app = RunningNotes.start("app", coordinator, "concordat.threads.contextless-work=warn")) {
             Notes notes = app.bean(Notes.class);
             Runnable marked = () -> notes.write("marked");
             pool.submit(GlobalTransactionContext.outside(marked)).get();

@@ -38,7 +38,8 @@ class AotSwitchesTest {
                 .withBean("flagged", Object.class)
                 .withInitializer(context -> ((BeanDefinitionRegistry) context)
                         .registerBeanDefinition(
-                                "switches", AotSwitches.definition(build, Map.of("flagged", "concordat.strict"))));
+                                "switches",
+                                AotSwitches.definition(build, Map.of("flagged", "concordat.one-phase-commit"))));
     }
 
     @Test
@@ -65,15 +66,11 @@ class AotSwitchesTest {
 
     @Test
     void flagOfTheRunDecidesAboutItsBean(CapturedOutput output) {
-        builtWith("concordat.strict", "true").run(context -> assertThat(context).doesNotHaveBean("flagged"));
-        builtWith("concordat.strict", "false")
-                .withPropertyValues("concordat.strict=on", "concordat.enabled=TRUE")
-                .run(context -> assertThat(context).hasBean("flagged"));
-        builtWith("concordat.strict", "false")
-                .withPropertyValues("concordat.defaults=2027-3")
-                .run(context -> assertThat(context).hasBean("flagged"));
-        builtWith("concordat.defaults", "2027-3")
+        builtWith("concordat.one-phase-commit", "true")
                 .run(context -> assertThat(context).doesNotHaveBean("flagged"));
+        builtWith("concordat.one-phase-commit", "false")
+                .withPropertyValues("concordat.one-phase-commit=on", "concordat.enabled=TRUE")
+                .run(context -> assertThat(context).hasBean("flagged"));
 
         assertThat(output.getAll()).doesNotContain(DIFFERS);
     }

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.jdbc.datasource.TypedDataSource;
 import dev.concordat.participant.internal.spring.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.spring.diagnostics.InvalidSettingFailureAnalyzer;
 import dev.concordat.participant.internal.spring.diagnostics.UnfitDatabaseFailureAnalyzer;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.verification.support.ClosedPort;
@@ -22,6 +23,8 @@ import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -84,17 +87,36 @@ class AutoConfigurationTest {
     void flagsAcceptEverySpellingThatTheBinderDoes() {
         new WebApplicationContextRunner()
                 .withConfiguration(STARTER)
-                .withConfiguration(AutoConfigurations.of(LibraryHooksAutoConfiguration.class))
                 .withPropertyValues(
                         "spring.application.name=trip",
                         "concordat.coordinator.urls=" + ClosedPort.URL,
-                        "concordat.strict=on",
                         "concordat.participant.snapshots=yes",
                         "concordat.one-phase-commit=off")
                 .run(context -> assertThat(context)
-                        .hasBean("concordatContextlessPipelines")
                         .hasBean("concordatSnapshotVaryFilter")
                         .doesNotHaveBean("concordatOnePhasePostProcessor"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unrelated=1, true",
+        "concordat.threads.contextless-work=reject, true",
+        "concordat.threads.contextless-work=WARN, false"
+    })
+    void contextlessWorkIsRejectedUnlessThePropertyIsWarn(String setting, boolean rejects) {
+        configured.withPropertyValues(setting).run(context -> assertThat(
+                        context.getBean(ContextlessWork.class).rejects())
+                .isEqualTo(rejects));
+    }
+
+    @Test
+    void unknownValueOfContextlessWorkStopsTheStart() {
+        configured
+                .withPropertyValues("concordat.threads.contextless-work=allow")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(
+                                "concordat.threads.contextless-work is 'allow', but must be reject or warn."));
     }
 
     @Test

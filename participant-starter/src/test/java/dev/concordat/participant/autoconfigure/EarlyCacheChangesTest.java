@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -9,11 +10,8 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
@@ -23,11 +21,8 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Tests which methods are reported as changing a cache before the decision. */
-@ExtendWith(OutputCaptureExtension.class)
+/** Tests which methods are rejected for changing a cache before the decision. */
 class EarlyCacheChangesTest {
-
-    private static final String EARLY = "A method changes a cache before the global transaction is decided";
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(CachingAutoConfiguration.class))
@@ -72,21 +67,16 @@ class EarlyCacheChangesTest {
     }
 
     @Test
-    void cacheEvictOrPutInAGlobalTransactionIsReportedOnce(CapturedOutput output) {
+    void cacheEvictOrPutInAGlobalTransactionIsRejected() {
         application.withUserConfiguration(Caches.class).run(context -> {
             Accounts accounts = context.getBean(Accounts.class);
             accounts.debit("outside");
             inGlobalTransaction(() -> accounts.get("1"));
-            assertThat(output).doesNotContain(EARLY);
 
-            for (int i = 0; i < 2; i++) {
-                inGlobalTransaction(() -> accounts.debit("1"));
-                inGlobalTransaction(() -> accounts.rename("1"));
-            }
-
-            assertThat(output.getAll().lines().filter(line -> line.contains(EARLY)))
-                    .satisfiesExactly(line -> assertThat(line).endsWith("Accounts.debit"), line -> assertThat(line)
-                            .endsWith("Accounts.rename"));
+            assertThatThrownBy(() -> inGlobalTransaction(() -> accounts.debit("1")))
+                    .hasMessageContainingAll("Accounts.debit", "@TransactionalEventListener");
+            assertThatThrownBy(() -> inGlobalTransaction(() -> accounts.rename("1")))
+                    .hasMessageContaining("Accounts.rename");
         });
     }
 

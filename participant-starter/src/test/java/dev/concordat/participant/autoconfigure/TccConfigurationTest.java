@@ -240,15 +240,11 @@ class TccConfigurationTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void lazyBeanWhoseDefinitionHidesItsTryIsReported(CapturedOutput output) {
+    void lazyBeanWhoseDefinitionHidesItsTryIsRejected() {
         ApplicationContextRunner hidden =
                 application.withBean("cards", Object.class, Cards::new, definition -> definition.setLazyInit(true));
 
-        hidden.run(context -> assertThat(context.getBean("cards")).isInstanceOf(Cards.class));
-        assertThat(output).contains("was not found at startup");
-        hidden.withPropertyValues("concordat.strict=true")
-                .run(context -> assertThatThrownBy(() -> context.getBean("cards"))
-                        .hasStackTraceContaining("was not found at startup"));
+        hidden.run(context ->
+                assertThatThrownBy(() -> context.getBean("cards")).hasStackTraceContaining("was not found at startup"));
     }
 }

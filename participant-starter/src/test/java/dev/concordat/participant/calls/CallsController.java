@@ -22,6 +22,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -72,7 +73,7 @@ class CallsController {
         return one;
     }
 
-    @PostMapping("/new-transaction/{text}")
+    @RequestMapping("/new-transaction/{text}")
     void newTransaction(@PathVariable("text") String text) {
         notes.audit(text);
     }
@@ -127,7 +128,7 @@ class CallsController {
         http.post().uri("http://127.0.0.1:" + port + path).retrieve().toBodilessEntity();
     }
 
-    @PostMapping("/swallow/{text}")
+    @RequestMapping("/swallow/{text}")
     void swallow(@PathVariable("text") String text) {
         try {
             notes.writeAndFail(text);
@@ -296,6 +297,11 @@ class CallsController {
                 .get();
     }
 
+    @GetMapping("/complete-elsewhere")
+    void completeElsewhere(HttpServletRequest request) throws Exception {
+        WARM.submit(request.startAsync()::complete).get();
+    }
+
     @PostMapping("/future-fails/{text}")
     CompletableFuture<String> futureFails(@PathVariable("text") String text) {
         CompletableFuture<String> result = new CompletableFuture<>();
@@ -323,7 +329,7 @@ class CallsController {
         thread.start();
     }
 
-    @PostMapping("/stream/{text}")
+    @RequestMapping("/stream/{text}")
     StreamingResponseBody stream(@PathVariable("text") String text) {
         return body -> {
             body.write("a".getBytes(StandardCharsets.UTF_8));

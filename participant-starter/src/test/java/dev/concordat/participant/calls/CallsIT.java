@@ -39,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.classic.methods.HttpGet;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
@@ -847,18 +848,13 @@ class CallsIT {
     @Nested
     class UnlistedHost {
 
-        /** Strict mode would not send a POST there. */
-        @BeforeEach
-        void selectCaller() {
-            callFrom(withoutDefaults);
-        }
-
         private String unlisted(String path) {
             return "http://localhost:" + hotel.port() + path;
         }
 
+        /** Sends a GET, because the caller would not send a POST there. */
         private void call(String url) {
-            http.post().uri(url).retrieve().toBodilessEntity();
+            http.get().uri(url).retrieve().toBodilessEntity();
         }
 
         private void assertAborts(Journeys.Work call) {
@@ -911,10 +907,10 @@ class CallsIT {
             URI url = URI.create(unlisted("/write/a"));
             assertAborts(() -> {
                 switch (client) {
-                    case "template" -> travel.bean(RestTemplate.class).postForEntity(url, null, String.class);
+                    case "template" -> travel.bean(RestTemplate.class).getForEntity(url, String.class);
                     case "web-client" ->
                         travel.bean(WebClient.class)
-                                .post()
+                                .get()
                                 .uri(url)
                                 .retrieve()
                                 .toBodilessEntity()
@@ -922,16 +918,13 @@ class CallsIT {
                     case "feign" -> travel.bean(HotelFeign.class).writeAt(URI.create(unlisted("")), "a");
                     case "jdk" ->
                         new PropagatingHttpClient(HttpClient.newHttpClient(), travel.bean(OutgoingCalls.class))
-                                .send(
-                                        HttpRequest.newBuilder(url)
-                                                .POST(HttpRequest.BodyPublishers.noBody())
-                                                .build(),
-                                        HttpResponse.BodyHandlers.discarding());
+                                .send(HttpRequest.newBuilder(url).build(), HttpResponse.BodyHandlers.discarding());
+
                     default -> {
                         try (CloseableHttpClient apache = travel.bean(HttpComponentsPropagation.class)
                                 .addTo(HttpClients.custom())
                                 .build()) {
-                            apache.execute(new HttpPost(url), response -> null);
+                            apache.execute(new HttpGet(url), response -> null);
                         }
                     }
                 }
@@ -939,21 +932,12 @@ class CallsIT {
         }
 
         @Test
-        void strictCallerSendsNoPost() {
-            callFrom(recommended);
-
-            assertThatThrownBy(() -> journeys.run(() -> call(unlisted("/opted-out"))))
+        void callerSendsNoPost() {
+            assertThatThrownBy(() -> journeys.run(() ->
+                            http.post().uri(unlisted("/opted-out")).retrieve().toBodilessEntity()))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("is not called");
             assertThat(hotel.notes()).isEmpty();
-        }
-
-        @Test
-        void strictCallersGetCannotWrite() {
-            callFrom(recommended);
-
-            assertAborts(
-                    () -> http.get().uri(unlisted("/write-on-get")).retrieve().toBodilessEntity());
         }
 
         @Test
@@ -974,11 +958,9 @@ class CallsIT {
                             "'localhost'", "concordat.propagation.hosts", "concordat.propagation.excluded-hosts");
         }
 
-        /** The caller calls itself, because the hotel's strict mode would reject the write first. */
         @Test
         void asyncHandlerWithoutTheContextAbortsTheCaller() {
-            assertThatThrownBy(
-                            () -> journeys.run(() -> call("http://localhost:" + travel.port() + "/early-complete/a")))
+            assertThatThrownBy(() -> journeys.run(() -> call(unlisted("/complete-elsewhere"))))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("without the transaction context");
         }
@@ -1014,7 +996,7 @@ class CallsIT {
 
         @Test
         void markerReplacesACopiedTransactionHeader() throws Exception {
-            journeys.run(() -> assertThat(http.post()
+            journeys.run(() -> assertThat(http.get()
                             .uri(unlisted("/headers"))
                             .header("Concordat-Transaction", "copied")
                             .retrieve()
@@ -1036,7 +1018,7 @@ class CallsIT {
                     })
                     .build();
             journeys.run(() -> Stream.of(hotel.url("/read"), unlisted("/read"))
-                    .forEach(url -> watched.post().uri(url).retrieve().toBodilessEntity()));
+                    .forEach(url -> watched.get().uri(url).retrieve().toBodilessEntity()));
 
             String arrived = hotel.bean(RestClient.class)
                     .post()
@@ -1051,7 +1033,7 @@ class CallsIT {
 
         @Test
         void excludedUrlGetsNoHeader() throws Exception {
-            callFrom(recommended);
+
             List<String> sent = new ArrayList<>();
             RestClient watched = http.mutate()
                     .requestInterceptor((request, body, execution) -> {

@@ -2,6 +2,7 @@ package dev.concordat.participant.calls;
 
 import java.net.URI;
 import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
@@ -12,7 +13,7 @@ interface HotelFeign {
     @PostMapping("/write/{text}")
     String write(@PathVariable("text") String text);
 
-    @PostMapping("/write/{text}")
+    @GetMapping("/write/{text}")
     String writeAt(URI base, @PathVariable("text") String text);
 
     @PostMapping("/see-other/{text}")

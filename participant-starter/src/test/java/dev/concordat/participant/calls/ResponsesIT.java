@@ -52,14 +52,14 @@ class ResponsesIT {
         bank = startBank("concordat.defaults=2027-3");
     }
 
-    private RunningNotes startBank(String defaults) {
+    private RunningNotes startBank(String... properties) {
         return RunningNotes.start(
                 CallsApplication.class,
                 PostgresServer.shared().createDatabase(),
                 "bank",
                 coordinator,
-                defaults,
-                "concordat.participant.lock-timeout=2s");
+                Stream.concat(Stream.of(properties), Stream.of("concordat.participant.lock-timeout=2s"))
+                        .toArray(String[]::new));
     }
 
     /** A service refuses a call id that has written before. */
@@ -175,7 +175,7 @@ class ResponsesIT {
         assertHoldsTheWrite(response);
     }
 
-    /** Early prepare fences a repeated request, and without strict mode only the response can refuse untracked work. */
+    /** Early prepare fences a repeated request, and where work without a context is allowed, only the response can refuse untracked work. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
@@ -184,7 +184,7 @@ class ResponsesIT {
         @BeforeAll
         void restart() {
             bank.close();
-            bank = startBank(RunningNotes.EARLY_PREPARE);
+            bank = startBank(RunningNotes.EARLY_PREPARE, "concordat.threads.contextless-work=warn");
         }
 
         @BeforeEach

@@ -19,11 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.springframework.core.task.AsyncTaskExecutor;
+import org.springframework.http.HttpMethod;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -59,7 +60,7 @@ class UnlistedController {
         this.jdbc = jdbc;
     }
 
-    @PostMapping("/headers")
+    @RequestMapping("/headers")
     String headers(HttpServletRequest request) {
         return Collections.list(request.getHeaderNames()).stream()
                 .filter(name -> name.regionMatches(true, 0, "concordat", 0, 9))
@@ -67,36 +68,36 @@ class UnlistedController {
                 .collect(Collectors.joining("\n", "[", "]"));
     }
 
-    @PostMapping("/caught/flushed")
+    @RequestMapping("/caught/flushed")
     void caughtAfterFlush(HttpServletResponse response) throws IOException {
         response.getOutputStream().write(new byte[20_000]);
         response.flushBuffer();
         ignoringFailure(() -> notes.write("a"));
     }
 
-    @PostMapping("/caught/redirect")
+    @RequestMapping("/caught/redirect")
     void caughtBeforeRedirect(HttpServletResponse response) throws IOException {
         ignoringFailure(() -> notes.write("a"));
         response.sendRedirect("/shown");
     }
 
-    @PostMapping("/caught/error")
+    @RequestMapping("/caught/error")
     void caughtBeforeError(HttpServletResponse response) throws IOException {
         ignoringFailure(() -> notes.write("a"));
         response.sendError(404);
     }
 
-    @PostMapping("/background/executor")
+    @RequestMapping("/background/executor")
     void onExecutor() {
         executor.execute(() -> ignoringFailure(() -> notes.write("a")));
     }
 
-    @PostMapping("/background/future")
+    @RequestMapping("/background/future")
     CompletableFuture<Void> inFuture() {
         return executor.submitCompletable(() -> notes.write("a"));
     }
 
-    @PostMapping("/background/async-context")
+    @RequestMapping("/background/async-context")
     void inAsyncContext(HttpServletRequest request) {
         AsyncContext async = request.startAsync();
         async.start(() -> {
@@ -105,14 +106,14 @@ class UnlistedController {
         });
     }
 
-    @PostMapping("/background/thread")
+    @RequestMapping("/background/thread")
     void onNewThread() throws InterruptedException {
         Thread thread = new Thread(() -> ignoringFailure(() -> notes.write("a")));
         thread.start();
         thread.join(TimeUnit.SECONDS.toMillis(20));
     }
 
-    @PostMapping("/read-write-by-sql")
+    @RequestMapping("/read-write-by-sql")
     void readWriteBySql() {
         transactions.executeWithoutResult(status -> {
             jdbc.execute("set transaction read write");
@@ -120,39 +121,34 @@ class UnlistedController {
         });
     }
 
-    @PostMapping("/global/write")
+    @RequestMapping("/global/write")
     void writeInGlobalTransaction() throws Exception {
         journeys.run(() -> notes.write("a"));
     }
 
-    @PostMapping("/global/read")
+    @RequestMapping("/global/read")
     void readInGlobalTransaction() throws Exception {
         journeys.run(notes::readInTransaction);
     }
 
-    @PostMapping("/callable-read")
+    @RequestMapping("/callable-read")
     Callable<Integer> readInCallable() {
         return () -> notes.read().size();
     }
 
-    @PostMapping("/future-read")
+    @RequestMapping("/future-read")
     CompletableFuture<Integer> readInCompletedFuture() {
         return CompletableFuture.completedFuture(notes.readOnly().size());
     }
 
-    @PostMapping("/opted-out")
+    @RequestMapping("/opted-out")
     void optedOut() {
         GlobalTransactionContext.outside(() -> notes.write("audit")).run();
     }
 
-    @GetMapping("/write-on-get")
-    void writeOnGet() {
-        notes.write("a");
-    }
-
-    @PostMapping("/forward")
-    void forwardAndIgnoreFailure(@RequestParam("to") String url) {
-        ignoringFailure(() -> http.post().uri(url).retrieve().toBodilessEntity());
+    @RequestMapping("/forward")
+    void forwardAndIgnoreFailure(@RequestParam("to") String url, HttpMethod method) {
+        ignoringFailure(() -> http.method(method).uri(url).retrieve().toBodilessEntity());
     }
 
     @PostMapping("/recurse")
@@ -164,13 +160,13 @@ class UnlistedController {
                 HttpResponse.BodyHandlers.discarding());
     }
 
-    @PostMapping("/never-completed")
+    @RequestMapping("/never-completed")
     void neverCompleted(HttpServletRequest request) {
         request.startAsync().setTimeout(1);
         ignoringFailure(() -> notes.write("a"));
     }
 
-    @PostMapping("/cached/{text}")
+    @RequestMapping("/cached/{text}")
     String behindCachingFilter(@PathVariable("text") String text) {
         notes.write(text);
         return "done";

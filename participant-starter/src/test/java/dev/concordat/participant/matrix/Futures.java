@@ -5,8 +5,6 @@ import dev.concordat.participant.Propagation;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
-import reactor.core.publisher.Mono;
 
 /** Methods with asynchronous results, and one for each propagation. */
 public class Futures {
@@ -54,15 +52,5 @@ public class Futures {
     @GlobalTransactional(propagation = Propagation.NEVER)
     public void never(Runnable work) {
         work.run();
-    }
-
-    /** Strict mode would not start with this method. */
-    @ConditionalOnExpression("'${concordat.defaults}'.isEmpty()")
-    public static class Lazy {
-
-        @GlobalTransactional
-        public Mono<String> mono(Runnable work) {
-            return Mono.fromRunnable(work);
-        }
     }
 }

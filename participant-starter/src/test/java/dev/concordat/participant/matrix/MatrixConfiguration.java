@@ -18,8 +18,7 @@ import org.springframework.security.config.annotation.method.configuration.Enabl
 @EnableCaching
 @EnableResilientMethods
 @EnableMethodSecurity
-@Import({Ledger.class, PlainSteps.class, GlobalSteps.class, Around.class, Futures.class, Futures.Lazy.class, Desk.class
-})
+@Import({Ledger.class, PlainSteps.class, GlobalSteps.class, Around.class, Futures.class, Desk.class})
 public class MatrixConfiguration {
 
     /** An executor that is created manually, as in tutorials. */

@@ -44,7 +44,6 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
-import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -506,97 +505,15 @@ class ThreadsIT {
                 .hasMessageContaining("branch-refused");
     }
 
-    /** Tests early prepare, and what works differently or only logs a warning without strict mode. */
+    /** Tests {@code concordat.threads.contextless-work=warn}. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-    class WithoutDefaults {
+    class ContextlessWorkAllowed {
 
         @BeforeAll
         void restart() {
             matrix.close();
-            startWith(RunningNotes.EARLY_PREPARE);
-        }
-
-        /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
-        @Test
-        void unobservedRejectedWriteAborts() {
-            for (Runnable submission : fireAndForget(() -> ledger.writeBare("b"))) {
-                assertThatThrownBy(() -> global.alone(() -> {
-                            ledger.write("a");
-                            submission.run();
-                        }))
-                        .isInstanceOf(GlobalTransactionAbortedException.class);
-                assertThat(matrix.settledRows()).isEmpty();
-            }
-        }
-
-        @Test
-        void failureOfNonParticipatingWorkDoesNotAbort() {
-            for (Runnable submission : fireAndForget(ThreadsIT::fail)) {
-                global.alone(() -> {
-                    submission.run();
-                    ledger.write("a");
-                });
-                assertThat(matrix.settledRows()).containsExactly("a");
-                matrix.clear();
-            }
-        }
-
-        @Test
-        void warnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
-            RestClient client = matrix.bean(RestClient.Builder.class).build();
-            for (int i = 0; i < 2; i++) {
-                global.alone(() -> {
-                    assertThatThrownBy(() ->
-                            client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
-                    var unusedFailure = around.async(() ->
-                            client.post().uri(matrix.url("/missing")).retrieve().toBodilessEntity());
-                    OpenTasks tasks = BranchScope.current().orElseThrow().tasks();
-                    var unusedResult = around.async(() -> {
-                        Awaitility.await().pollInSameThread().until(tasks::hasMethodReturned);
-                        ledger.write("late");
-                    });
-                });
-            }
-
-            assertThat(matrix.settledRows()).containsExactly("late", "late");
-            assertThat(output.getAll()
-                            .lines()
-                            .filter(line -> line.contains(Recommended.SINGLE_TRANSACTION + " at the initiator")))
-                    .hasSize(3)
-                    .anyMatch(line -> line.contains("work was refused"))
-                    .anyMatch(line -> line.contains("a task failed"))
-                    .anyMatch(line -> line.contains("a writing task was abandoned"));
-        }
-
-        @Test
-        void subscriptionThatIsNotAwaitedStaysIndependentWithAWarning(CapturedOutput log) {
-            CountDownLatch written = new CountDownLatch(1);
-
-            assertThatThrownBy(() -> global.alone(() -> {
-                        Mono.fromCallable(() -> write("independent"))
-                                .subscribeOn(Schedulers.boundedElastic())
-                                .subscribe(text -> written.countDown());
-                        await(written);
-                        throw new IllegalStateException("after all");
-                    }))
-                    .hasMessage("after all");
-
-            assertThat(matrix.settledRows()).containsExactly("independent");
-            assertThat(log.getAll().lines())
-                    .filteredOn(line -> line.contains("calls subscribe()") && line.contains("StaysIndependent"))
-                    .hasSize(1);
-        }
-
-        @Test
-        void subscriptionThatBypassesReactorsHookIsLoggedToo(CapturedOutput log) {
-            global.alone(() -> Mono.delay(Duration.ofMillis(1)).subscribe(new BaseSubscriber<Long>() {}));
-            global.alone(() -> Mono.delay(Duration.ofMillis(1)).flux().replay().connect());
-
-            assertThat(log.getAll().lines())
-                    .filteredOn(line -> line.contains("calls subscribe()") && line.contains("IsLoggedToo"))
-                    .hasSize(2);
+            startWith("concordat.threads.contextless-work=warn");
         }
 
         @Test
@@ -696,11 +613,77 @@ class ThreadsIT {
         }
 
         @Test
+        void getWithoutAContextIsNotReadOnly() {
+            assertThat(Runner.JDK_POOL.run(
+                            () -> matrix.bean(RestClient.Builder.class)
+                                    .build()
+                                    .get()
+                                    .uri(matrix.url("/write/a"))
+                                    .retrieve()
+                                    .toBodilessEntity(),
+                            matrix.url("/none")))
+                    .isNull();
+
+            assertThat(matrix.bean(JdbcTemplate.class).queryForList("select text from note", String.class))
+                    .containsExactly("a");
+        }
+    }
+
+    /** Tests early prepare. */
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
+    class WithoutDefaults {
+
+        @BeforeAll
+        void restart() {
+            matrix.close();
+            startWith(RunningNotes.EARLY_PREPARE);
+        }
+
+        /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
+        @Test
+        void unobservedRejectedWriteAborts() {
+            for (Runnable submission : fireAndForget(() -> ledger.writeBare("b"))) {
+                assertThatThrownBy(() -> global.alone(() -> {
+                            ledger.write("a");
+                            submission.run();
+                        }))
+                        .isInstanceOf(GlobalTransactionAbortedException.class);
+                assertThat(matrix.settledRows()).isEmpty();
+            }
+        }
+
+        @Test
+        void warnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
+            RestClient client = matrix.bean(RestClient.Builder.class).build();
+            for (int i = 0; i < 2; i++) {
+                global.alone(() -> {
+                    assertThatThrownBy(() ->
+                            client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
+                    var unusedFailure = around.async(() ->
+                            client.post().uri(matrix.url("/missing")).retrieve().toBodilessEntity());
+                    OpenTasks tasks = BranchScope.current().orElseThrow().tasks();
+                    var unusedResult = around.async(() -> {
+                        Awaitility.await().pollInSameThread().until(tasks::hasMethodReturned);
+                        ledger.write("late");
+                    });
+                });
+            }
+
+            assertThat(matrix.settledRows()).containsExactly("late", "late");
+            assertThat(output.getAll()
+                            .lines()
+                            .filter(line -> line.contains(Recommended.SINGLE_TRANSACTION + " at the initiator")))
+                    .hasSize(3)
+                    .anyMatch(line -> line.contains("work was refused"))
+                    .anyMatch(line -> line.contains("a task failed"))
+                    .anyMatch(line -> line.contains("a writing task was abandoned"));
+        }
+
+        @Test
         void resultsWhoseWorkIsDoneAfterTheDecisionAreRefused() {
-            assertThatThrownBy(() -> matrix.bean(Futures.Lazy.class).mono(() -> ledger.write("a")))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("returns a Mono")
-                    .hasMessageContaining("CompletableFuture");
+
             assertThatThrownBy(() -> futures.hidden(() -> {
                         ledger.write("a");
                         return "a";

@@ -18,7 +18,7 @@ class XaOnePhaseIT extends OnePhaseContract {
         super(MySqlDriver.MARIADB.of(MySqlServer.shared().createDatabase()), " one phase");
     }
 
-    /** XA START; MySQL also takes one each for the fence row and XA END, and two for strict mode's check. */
+    /** XA START; MySQL also takes one each for the fence row and XA END, and two for the check of table engines. */
     @ParameterizedTest
     @EnumSource(names = {"JDBC", "EARLY_JDBC"})
     void addsOnlyTheRoundTripsOfXa(Style style) {

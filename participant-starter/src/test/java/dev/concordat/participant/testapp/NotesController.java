@@ -4,6 +4,7 @@ import java.util.concurrent.Callable;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.server.ResponseStatusException;
@@ -20,13 +21,13 @@ public class NotesController {
         this.http = http;
     }
 
-    @PostMapping("/write/{text}")
+    @RequestMapping("/write/{text}")
     public String write(@PathVariable("text") String text) {
         notes.write(text);
         return "x".repeat(20_000);
     }
 
-    @PostMapping("/callable/{text}")
+    @RequestMapping("/callable/{text}")
     public Callable<String> callable(@PathVariable("text") String text) {
         return () -> {
             notes.write(text);
@@ -40,7 +41,7 @@ public class NotesController {
         notes.write(text + "-2");
     }
 
-    @PostMapping("/read")
+    @RequestMapping("/read")
     public int read() {
         return notes.readInTransaction().size();
     }
@@ -70,7 +71,7 @@ public class NotesController {
         notes.writeAndFail(text);
     }
 
-    @PostMapping("/auto-commit/{text}")
+    @RequestMapping("/auto-commit/{text}")
     public void autoCommit(@PathVariable("text") String text) {
         notes.writeWithoutTransaction(text);
     }

@@ -75,7 +75,7 @@ class ContextlessReadTest {
             assertThatThrownBy(() -> onPool(() -> client.execute(
                                     SimpleRequestBuilder.post(server.url("/ok")).build(), null)
                             .get()))
-                    .hasStackTraceContaining("rejects a call to");
+                    .hasStackTraceContaining("Rejected a call to");
             onPool(() -> client.execute(
                             SimpleRequestBuilder.get(server.url("/ok")).build(), null)
                     .get());
@@ -108,7 +108,7 @@ class ContextlessReadTest {
                         new SnapshotHeader("cut", List.of(), Duration.ofMinutes(1), false), System::nanoTime)
                 .bind()) {
             assertThatThrownBy(() -> onPool(() -> client.get(calls, server.url("/ok"))))
-                    .hasStackTraceContaining("rejects a call to");
+                    .hasStackTraceContaining("Rejected a call to");
             assertThatThrownBy(() -> onNewThread(() -> TestClient.JDK.get(calls, server.url("/ok"))))
                     .hasStackTraceContaining("outside the snapshot");
         }

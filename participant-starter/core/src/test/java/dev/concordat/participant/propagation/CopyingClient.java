@@ -182,7 +182,8 @@ enum CopyingClient {
             }
         };
         MethodDescriptor<InputStream, InputStream> method = MethodDescriptor.newBuilder(bytes, bytes)
-                .setFullMethodName("Hotel/Book")
+                .setFullMethodName("Hotel/Rooms")
+                .setSafe(true)
                 .setType(this == GRPC_INNER ? MethodType.UNARY : MethodType.SERVER_STREAMING)
                 .build();
         CopyingChannel channel = new CopyingChannel(headers);

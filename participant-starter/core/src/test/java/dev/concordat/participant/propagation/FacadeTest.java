@@ -1,7 +1,6 @@
 package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -37,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
 
-/** Calls a servlet participant with OkHttp: directly, through a proxy, and through a facade that drops response headers. */
+/** Calls a servlet participant with OkHttp: through a proxy, and through a facade that drops response headers. */
 class FacadeTest {
 
     private static final WebServer PARTICIPANT = new TomcatServletWebServerFactory(0).getWebServer(context -> {
@@ -56,6 +55,7 @@ class FacadeTest {
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final List<Integer> upstreamStatuses = new CopyOnWriteArrayList<>();
     private volatile boolean forwardsHeaders;
+    private volatile String addedParameters = "";
 
     private static final class Rooms extends HttpServlet {
 
@@ -101,7 +101,9 @@ class FacadeTest {
     private void forward(HttpExchange exchange) throws IOException {
         Request request = new Request.Builder()
                 .url("http://localhost:" + PARTICIPANT.getPort() + exchange.getRequestURI())
-                .header(TransactionHeader.NAME, exchange.getRequestHeaders().getFirst(TransactionHeader.NAME))
+                .header(
+                        TransactionHeader.NAME,
+                        exchange.getRequestHeaders().getFirst(TransactionHeader.NAME) + addedParameters)
                 .build();
         try (exchange;
                 Response response = new OkHttpClient.Builder()
@@ -130,28 +132,32 @@ class FacadeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/write", "/redirect"})
-    void aWriteBehindAFacadeAborts(String path) {
-        assertThatThrownBy(() -> get(path)).hasMessageContaining("removed its votes");
+    @ValueSource(strings = {"/write", "/redirect", "/read"})
+    void aCallBehindAFacadeAborts(String path) throws IOException {
+        get(path);
 
         assertThat(transaction.abortCause()).isEqualTo("no-participant");
     }
 
     @Test
-    void aReadBehindAFacadeKeepsWorking() throws IOException {
-        assertThat(get("/read")).isEqualTo(7);
-
-        assertThat(transaction.abortCause()).isEqualTo("none");
-    }
-
-    @Test
-    void aProxySeesTheReplacedStatusOncePerOperation() throws IOException {
+    void callsThroughAProxyCommit() throws IOException {
         forwardsHeaders = true;
 
         assertThat(List.of(get("/rooms/1"), get("/rooms/2"), get("/redirect"))).containsOnly(7);
 
-        assertThat(upstreamStatuses).containsExactly(478, 200, 478, 200);
+        assertThat(upstreamStatuses).containsExactly(200, 200, 302, 200);
         assertThat(transaction.committed()).containsExactly("1.1", "2.1", "3.1");
+    }
+
+    @Test
+    void calleeIgnoresThePeerParameter() throws IOException {
+        forwardsHeaders = true;
+        addedParameters = ";peer=\"1f\"";
+
+        get("/write");
+
+        assertThat(upstreamStatuses).containsExactly(200);
+        assertThat(transaction.committed()).containsExactly("1.1");
     }
 
     @Test
@@ -163,21 +169,5 @@ class FacadeTest {
         get("/write");
 
         assertThat(transaction.abortCause()).isEqualTo("no-participant");
-    }
-
-    @Test
-    void aDirectCallKeepsItsStatus() throws IOException {
-        OkHttpClient observed = client.newBuilder()
-                .addNetworkInterceptor(chain -> {
-                    Response response = chain.proceed(chain.request());
-                    upstreamStatuses.add(response.code());
-                    return response;
-                })
-                .build();
-
-        TestClient.get(observed, "http://localhost:" + PARTICIPANT.getPort() + "/write");
-
-        assertThat(upstreamStatuses).containsExactly(200);
-        assertThat(transaction.committed()).containsExactly("1.1");
     }
 }

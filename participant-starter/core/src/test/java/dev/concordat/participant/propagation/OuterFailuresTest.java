@@ -31,7 +31,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -276,8 +275,8 @@ class OuterFailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, lost-call", "2, none"})
-    void anOkHttpInterceptorMustNotSendTheSameWriteTwice(byte secondBody, String abortCause) throws IOException {
+    @ValueSource(bytes = {1, 2})
+    void anOkHttpInterceptorMustNotSendAWriteTwice(byte secondBody) throws IOException {
         OkHttpClient client = withFirst(chain -> {
             Request.Builder request = chain.request().newBuilder();
             chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
@@ -288,12 +287,12 @@ class OuterFailuresTest {
 
         TestClient.get(client, ok);
 
-        assertThat(transaction.abortCause()).isEqualTo(abortCause);
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @ParameterizedTest
-    @CsvSource({"1, lost-call", "2, none"})
-    void aRestClientsInterceptorMustNotSendTheSameWriteTwice(byte secondBody, String abortCause) {
+    @ValueSource(bytes = {1, 2})
+    void aRestClientsInterceptorMustNotSendAWriteTwice(byte secondBody) {
         RestClient client = instrument(RestClient.builder().requestInterceptor((request, body, execution) -> {
             execution.execute(request, new byte[] {1}).close();
             return execution.execute(request, new byte[] {secondBody});
@@ -301,7 +300,7 @@ class OuterFailuresTest {
 
         client.post().uri(ok).body(new byte[] {1}).retrieve().toBodilessEntity();
 
-        assertThat(transaction.abortCause()).isEqualTo(abortCause);
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test

@@ -37,7 +37,6 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -71,7 +70,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.mock.env.MockEnvironment;
 
 /** Checks what a caller records for gRPC calls to handlers that vote without a database. */
 class GrpcCallsTest {
@@ -321,51 +319,17 @@ class GrpcCallsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aWriteBehindAFacadeAborts(boolean forwardsErrorTrailers) throws IOException {
-        Channel facade = facade(participant(), forwardsErrorTrailers);
-
-        assertThatThrownBy(() -> call(facade, "")).hasMessageContaining("removed its votes");
+    @ValueSource(strings = {"write", "read"})
+    void aCallBehindAFacadeAborts(String request) throws IOException {
+        call(facade(participant()), request);
 
         assertAborts("no-participant");
     }
 
-    @Test
-    void aReadBehindAFacadeKeepsWorking() throws IOException {
-        assertThat(call(facade(participant(), false), "read")).isEqualTo("read");
-
-        assertThat(registry.rollbackCause()).isEmpty();
-    }
-
-    @Test
-    void aWriteBehindAProxyCommits() throws IOException {
-        ServerInterceptor otherPeer = new ServerInterceptor() {
-            @Override
-            public <Q, R> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-                return next.startCall(
-                        new SimpleForwardingServerCall<>(call) {
-                            @Override
-                            public Attributes getAttributes() {
-                                return Attributes.EMPTY;
-                            }
-                        },
-                        headers);
-            }
-        };
-        Channel proxied = below(
-                serve(server -> server.intercept(joining("i-0", "i-0")).intercept(otherPeer), GrpcCallsTest::write));
-
-        assertThat(List.of(call(proxied, ""), call(proxied, ""))).containsOnly("written");
-
-        assertCommits();
-        assertThat(registry.workCount()).isEqualTo(2);
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void strictModeAbortsAtAServerWithoutTheStarter(boolean streaming) throws IOException {
-        setStrict();
+    void abortsAtAServerWithoutTheStarter(boolean streaming) throws IOException {
+
         Channel plain = below(serve(server -> {}, (request, response) -> Stock.respond(response, "plain")));
 
         Throwable unused = catchThrowable(() -> (streaming ? stream(plain) : call(plain, "")).length());
@@ -374,8 +338,8 @@ class GrpcCallsTest {
     }
 
     @Test
-    void strictModeAllowsAParticipantsCallsAndStreams() throws IOException {
-        setStrict();
+    void allowsAParticipantsCallsAndStreams() throws IOException {
+
         Channel channel = below(participant());
 
         assertThat(List.of(call(channel, ""), stream(channel))).containsExactly("written", "read");
@@ -384,8 +348,8 @@ class GrpcCallsTest {
     }
 
     @Test
-    void strictModeRejectsSendingOnAnyEarlierStream() throws IOException {
-        setStrict();
+    void rejectsSendingOnAnyEarlierStream() throws IOException {
+
         Channel plain = below(serve(server -> {}, (request, response) -> {}));
         List<ClientCall<String, String>> earlier = new ArrayList<>();
         GlobalTransactionContext.outside(() -> {
@@ -398,14 +362,14 @@ class GrpcCallsTest {
     }
 
     @Test
-    void strictModeRejectsACustomChannelBeanThatDoesNotPropagate() throws IOException {
+    void rejectsACustomChannelBeanThatDoesNotPropagate() throws IOException {
         ChannelBeanPostProcessor beans = new ChannelBeanPostProcessor(() -> propagation);
         Channel plain = participant();
         Channel propagating = new Custom(below(plain));
 
         assertThat(beans.postProcessAfterInitialization(propagating, "stock")).isSameAs(propagating);
         assertThatThrownBy(() -> beans.postProcessAfterInitialization(new Custom(plain), "stock"))
-                .hasMessageContaining("rejects the bean 'stock'");
+                .hasMessageContaining("The bean 'stock' is rejected");
     }
 
     private static final class Custom extends Channel {
@@ -427,10 +391,6 @@ class GrpcCallsTest {
         }
     }
 
-    private void setStrict() {
-        calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
-    }
-
     private static String stream(Channel channel) {
         return ClientCalls.blockingServerStreamingCall(channel, Stock.STREAM, CallOptions.DEFAULT, "read")
                 .next();
@@ -448,7 +408,7 @@ class GrpcCallsTest {
     }
 
     /** Forwards the request's metadata, and of the response only the message or the error. */
-    private Channel facade(Channel upstream, boolean forwardsErrorTrailers) throws IOException {
+    private Channel facade(Channel upstream) throws IOException {
         AtomicReference<Metadata> received = new AtomicReference<>(new Metadata());
         ServerInterceptor capturing = new ServerInterceptor() {
             @Override
@@ -467,7 +427,7 @@ class GrpcCallsTest {
                                         upstream, MetadataUtils.newAttachHeadersInterceptor(received.get())),
                                 request));
             } catch (StatusRuntimeException e) {
-                response.onError(forwardsErrorTrailers ? e : e.getStatus().asException());
+                response.onError(e.getStatus().asException());
             }
         }));
     }

@@ -579,7 +579,7 @@ class GrpcTest {
         }
     }
 
-    /** The caller is a second instance, with early prepare and without strict mode. */
+    /** The caller is a second instance, with early prepare. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
@@ -615,49 +615,7 @@ class GrpcTest {
 
         @Test
         void aStrayThreadMayNotWrite() {
-            assertAborts("stray-thread", () -> CompletableFuture.runAsync(
-                            () -> assertFails(() -> call(channel, "plain")), task -> new Thread(task).start())
-                    .join());
-        }
-
-        @Test
-        void anUnlistedHostIsReadOnly() {
-            Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
-            commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
-            assertAborts("unlisted-host", () -> assertFails(() -> call(unlisted, "plain")));
-        }
-
-        @Test
-        void aListedServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
-            Server server = ServerBuilder.forPort(0)
-                    .executor(task -> new Thread(GlobalTransactionContext.outside(task)).start())
-                    .addService(stock)
-                    .build()
-                    .start();
-            try {
-                Channel plain = channelTo(server.getPort());
-                commit(() -> {
-                    assertFails(() -> call(plain, "error"));
-                    call(plain, "count");
-                    stream(plain, "count");
-                    call(channel, "kept");
-                });
-                assertThat(items()).containsExactlyInAnyOrder("error", "kept");
-                assertThat(log).containsOnlyOnce("responded without Concordat-Branches");
-            } finally {
-                server.shutdownNow();
-            }
-        }
-
-        @Test
-        void anEarlierStreamToAServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
-            Messages responses = new Messages();
-            StreamObserver<String> requests = chat(withoutStarter(), responses);
-            for (String item : List.of("first", "second")) {
-                commit(() -> requests.onNext(item));
-                assertThat(responses.take()).isEqualTo("added");
-            }
-            assertThat(log).containsOnlyOnce("gRPC stream that was opened outside");
+            GrpcTest.this.aStrayThreadMayNotWrite();
         }
 
         @Test

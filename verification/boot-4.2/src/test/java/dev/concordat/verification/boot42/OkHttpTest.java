@@ -133,11 +133,16 @@ class OkHttpTest {
     }
 
     @Test
-    void aServerWithoutTheStarterNeverAbortsOnceItHasResponded() throws IOException {
-        for (int status : List.of(503, 404, 200, 500, 502)) {
-            call(client, "/plain/" + status).execute().close();
-        }
-        assertThatThrownBy(call(client, "/broken")::execute).isInstanceOf(IOException.class);
+    void aServerWithoutTheStarterAborts() throws IOException {
+        call(client, "/plain/200").execute().close();
+
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue("no-participant");
+    }
+
+    @Test
+    void anUnavailableServerThatHasNeverParticipatedDoesNotAbort() throws IOException {
+        call(client, "/plain/503").execute().close();
+
         assertCommits(0);
     }
 
@@ -163,8 +168,8 @@ class OkHttpTest {
     }
 
     @Test
-    void aServerWithoutTheStarterMayShareAGatewayWithAParticipant() throws IOException {
-        for (String path : List.of("/votes/200", "/plain/200", "/plain/503", "/plain/504")) {
+    void aClientErrorFromTheFiltersOfAParticipantDoesNotAbort() throws IOException {
+        for (String path : List.of("/votes/200", "/plain/401")) {
             call(client, path).execute().close();
         }
         assertCommits(1);

@@ -22,6 +22,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -84,7 +85,9 @@ class ScriptApplication {
             switch (words[0]) {
                 case "write" -> write(Integer.parseInt(words[1]));
                 case "call" -> http.post().uri(words[1]).retrieve().toBodilessEntity();
-                case "try" -> tryCall(words[1]);
+                case "get" -> http.get().uri(words[1]).retrieve().toBodilessEntity();
+                case "try" -> attempt("call " + words[1]);
+                case "try-get" -> attempt("get " + words[1]);
                 case "lock" -> GlobalTransactionContext.lock(words[1]);
                 case "sleep" -> Thread.sleep(Long.parseLong(words[1]));
                 case "pause" -> pauses.acquire();
@@ -96,9 +99,9 @@ class ScriptApplication {
         }
     }
 
-    private void tryCall(String url) {
+    private void attempt(String step) {
         try {
-            execute("call " + url);
+            execute(step);
         } catch (RuntimeException e) {
             LoggerFactory.getLogger(ScriptApplication.class).info("Continuing after a failed call", e);
         }
@@ -109,7 +112,7 @@ class ScriptApplication {
         local.executeWithoutResult(status -> jdbc.update("update item set n = n + 1 where id = ?", id));
     }
 
-    @PostMapping("/paused")
+    @RequestMapping("/paused")
     int paused() {
         return pauses.getQueueLength();
     }

@@ -33,8 +33,8 @@ class SignedCallsIT {
     private final ScriptServices services = new ScriptServices(servers.coordinator());
     private final Database orderRows = withItems(servers.createDatabase("signed_orders"));
     private final Database stockRows = withItems(servers.createDatabase("signed_stock"));
-    private final JavaProcess orders = services.start(
-            orderRows, Map.of("concordat.propagation.accept-unsigned", "true", "concordat.strict", "false"));
+    private final JavaProcess orders =
+            services.start(orderRows, Map.of("concordat.propagation.accept-unsigned", "true"));
     private final JavaProcess stock = services.start(stockRows, Map.of());
 
     SignedCallsIT() throws IOException {}
@@ -82,7 +82,7 @@ class SignedCallsIT {
         assertThat(services.run(
                                 orders,
                                 "read",
-                                "try http://localhost:" + stock.url().getPort() + "/paused")
+                                "try-get http://localhost:" + stock.url().getPort() + "/paused")
                         .join())
                 .contains("unlisted-host", "has no signature", "concordat.propagation.hosts");
     }

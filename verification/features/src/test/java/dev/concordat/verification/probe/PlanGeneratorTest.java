@@ -15,7 +15,7 @@ class PlanGeneratorTest {
             LongStream.range(0, 2_000).mapToObj(PlanGeneratorTest::generate).toList();
 
     private static Plan generate(long seed) {
-        return new PlanGenerator(seed, PlanOptions.strict()).generate();
+        return new PlanGenerator(seed, PlanOptions.contextless()).generate();
     }
 
     @Test
@@ -27,7 +27,7 @@ class PlanGeneratorTest {
     void generatesEveryChoiceOfTheRepertoire() {
         String all = String.join("\n", PLANS.stream().map(Plan::printed).toList());
 
-        PlanOptions whole = PlanOptions.strict();
+        PlanOptions whole = PlanOptions.contextless();
         assertThat(List.of(
                         whole.stores(),
                         whole.means(),

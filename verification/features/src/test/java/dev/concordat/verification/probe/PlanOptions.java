@@ -57,10 +57,11 @@ record PlanOptions(
         return switch (System.getProperty(PROPERTY, "whole")) {
             case "whole" -> whole();
             case "local" -> local();
-            case "strict" -> strict();
+            case "contextless" -> contextless();
             case "mixed" -> mixed();
             case "tickets" -> tickets();
-            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local, strict, mixed or tickets");
+            default ->
+                throw new IllegalArgumentException(PROPERTY + " must be whole, local, contextless, mixed or tickets");
         };
     }
 
@@ -97,13 +98,13 @@ record PlanOptions(
         return with(List.copyOf(EnumSet.range(WriteMethod.JDBC, WriteMethod.AUTO_COMMIT_FUNCTION)), false);
     }
 
-    /** Returns {@link #whole()} for services in strict mode, with the threads that only it detects. */
-    static PlanOptions strict() {
+    /** Returns {@link #whole()} with the tasks that have no context, whose work is rejected. */
+    static PlanOptions contextless() {
         return with(whole().means(), List.of(Threads.values()), false);
     }
 
-    /** Whether every service must set {@code concordat.strict}. */
-    boolean isStrict() {
+    /** Whether the plans have tasks without a context. */
+    boolean isContextless() {
         return threads.contains(Threads.COMMON_POOL);
     }
 

@@ -46,13 +46,14 @@ class ProbeIT {
 
     @Test
     @Tag("exhaustive")
-    void strictModeLeavesNoRowsOfThreadsWithoutAContext() throws IOException {
-        PlanOptions strict = PlanOptions.strict();
+    void threadsWithoutAContextLeaveNoRows() throws IOException {
+        PlanOptions contextless = PlanOptions.contextless();
         run(
-                "strict",
-                strict,
+                "contextless",
+                contextless,
                 LongStream.iterate(1, seed -> seed + 1)
-                        .filter(seed -> strict.plan(seed).steps().stream().anyMatch(Step.Parallel.class::isInstance))
+                        .filter(seed ->
+                                contextless.plan(seed).steps().stream().anyMatch(Step.Parallel.class::isInstance))
                         .limit(BATCH)
                         .boxed()
                         .toList());
@@ -119,7 +120,7 @@ class ProbeIT {
         text.append(
                         "\n\nThe first of them, again: mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify")
                 .append(planOptions.isMixed() ? " -Dprobe.repertoire=mixed" : "")
-                .append(planOptions.isStrict() ? " -Dprobe.repertoire=strict" : "")
+                .append(planOptions.isContextless() ? " -Dprobe.repertoire=contextless" : "")
                 .append(" -Dprobe.seed=")
                 .append(first.plan().seed())
                 .append("\n")

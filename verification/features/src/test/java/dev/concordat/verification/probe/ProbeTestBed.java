@@ -44,7 +44,6 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
 
     private final SharedServers sharedServers = SharedServers.shared();
     private final ProbeDatabases databases;
-    private final boolean strict;
     private final Function<Service, Map<String, String>> extra;
     private final Function<String, Optional<String>> statuses;
     private final FaultInjectingProxy ways = new FaultInjectingProxy();
@@ -76,7 +75,6 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
             Function<String, Optional<String>> statuses)
             throws IOException {
         this.databases = new ProbeDatabases(sharedServers, prefix, List.of(Service.values()), planOptions);
-        this.strict = planOptions.isStrict();
         this.extra = extra;
         this.statuses = statuses;
         Path directory = Files.createTempDirectory("concordat-probe-");
@@ -100,8 +98,6 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
         if (service != Service.WORKER) {
             settings.putAll(PlanOptions.RECOMMENDED_SETTINGS);
-        } else if (strict) {
-            settings.put("concordat.strict", "true");
         }
         settings.put("concordat.timeout", "15s");
         // A method that returns before phase two may lose an update, and 1 s is too short for a busy machine.

@@ -297,7 +297,7 @@ sealed interface Step extends Serializable {
         EXECUTOR(true),
         /** A plain thread, with no mechanism that could propagate the transaction. */
         STRAY(false),
-        /** The first of the threads without a context that only {@linkplain PlanOptions#strict() strict mode} detects. */
+        /** The first of the threads without a context that only {@link PlanOptions#contextless()} has. */
         COMMON_POOL(false),
         PARALLEL_STREAM(false),
         /** A JDK pool that is not wrapped, and whose threads are older than the transaction. */

@@ -29,7 +29,7 @@
  * <p>Its services have the recommended settings. With {@code -Dprobe.early-prepare=true} they lack them, in any
  * repertoire.
  *
- * <p>With {@code -Dprobe.repertoire=strict}, {@code ProbeIT} makes every service strict and adds the common pool,
+ * <p>With {@code -Dprobe.repertoire=contextless}, {@code ProbeIT} adds the common pool,
  * parallel streams and an unwrapped JDK pool, whose rejected work must leave no row. The exhaustive profile runs 50.
  *
  * <p>With {@code -Dprobe.repertoire=mixed}, both tests put some databases of each service on MariaDB, add MyBatis, TCC

@@ -1,5 +1,6 @@
 package dev.concordat.verification.reads;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.verification.site.Deployment;
 import dev.concordat.verification.support.Database;
 import java.util.LinkedHashMap;
@@ -17,7 +18,6 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.RestClient;
 
 /** One instance of a service in this JVM. With a database, it uses JPA with open-in-view and all of Hibernate's caches. */
@@ -43,7 +43,7 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
             @Nullable Database database,
             boolean consents,
             Map<String, String> coordinators,
-            Database... plainDataSources) {
+            Database... furtherDatabases) {
         Map<String, String> settings = new LinkedHashMap<>(coordinators);
         settings.put("spring.application.name", name);
         settings.put("concordat.defaults", "2027-3");
@@ -56,13 +56,10 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
                         .filter(each -> !each.matches(ALWAYS) && !(database != null && each.matches(WITH_DATABASE)))
                         .collect(Collectors.joining(",")));
         SpringApplicationBuilder builder = new SpringApplicationBuilder(Application.class);
-        for (Database plain : plainDataSources) {
-            // Strict mode refuses snapshots on a DataSource that is no supported pool.
-            settings.put("concordat.strict", "false");
-            builder.initializers((GenericApplicationContext context) -> context.registerBean(
-                    plain.name(),
-                    DataSource.class,
-                    () -> new DriverManagerDataSource(plain.url(), plain.user(), plain.password())));
+        for (Database further : furtherDatabases) {
+
+            builder.initializers((GenericApplicationContext context) ->
+                    context.registerBean(further.name(), DataSource.class, () -> pool(further)));
         }
         if (database == null) {
             settings.put("spring.main.web-application-type", "none");
@@ -81,6 +78,15 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
                 builder.run(Deployment.arguments(settings).toArray(String[]::new));
         return new WalletService(
                 context, context.getBean(RestClient.Builder.class).build());
+    }
+
+    private static HikariDataSource pool(Database database) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(database.url());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
+        pool.setMinimumIdle(1);
+        return pool;
     }
 
     <T> T bean(Class<T> type) {

@@ -16,8 +16,8 @@ import jakarta.ws.rs.client.Client;
 import jakarta.ws.rs.client.WebTarget;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.seata.rm.datasource.DataSourceProxy;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
@@ -27,8 +27,6 @@ import org.apache.shardingsphere.driver.jdbc.core.datasource.ShardingSphereDataS
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -61,35 +59,35 @@ class UnsupportedPartsIT {
             .withUserConfiguration(Parts.class)
             .withPropertyValues("spring.application.name=shop", "concordat.coordinator.urls=" + coordinator.url());
 
-    @ParameterizedTest
-    @ValueSource(strings = {"concordat.strict=true", "concordat.single-transaction=true"})
-    void eitherSettingAloneWarnsOfEachBean(String setting, CapturedOutput output) {
-        runner.withPropertyValues(setting).run(context -> assertThatThrownBy(() -> queryShards(context))
-                .hasMessageContaining("ShardingSphere-JDBC")
-                .hasMessageContaining("concordat.participant.excluded-data-sources=shards"));
-
-        List<String> warnings = output.getAll()
-                .lines()
-                .filter(line -> line.contains("is not supported in global"))
-                .toList();
-        assertThat(warnings)
-                .map(line -> line.replaceFirst(".*, bean=(\\w+),.*", "$1"))
-                .containsExactlyInAnyOrder((SHARDED + "," + OTHERS).split(",", -1));
+    @Test
+    void failureNamesEachBean() {
+        runner.run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll(Stream.of((SHARDED + "," + OTHERS).split(",", -1))
+                        .map(bean -> "'" + bean + "'")
+                        .toArray(String[]::new)));
     }
 
     @Test
-    void bothSettingsFailTheStartupUntilTheBeansAreExcluded(CapturedOutput output) {
-        ApplicationContextRunner both =
-                runner.withPropertyValues("concordat.strict=true", "concordat.single-transaction=true");
+    void shardedDataSourceThatIsOnlyLeftOutOfTheReportRefusesTransactions() {
+        runner.withPropertyValues("concordat.excluded-beans=" + SHARDED + "," + OTHERS)
+                .run(context -> assertThatThrownBy(() -> queryShards(context))
+                        .hasMessageContaining("ShardingSphere-JDBC")
+                        .hasMessageContaining("concordat.participant.excluded-data-sources=shards"));
+    }
+
+    @Test
+    void startupFailsUntilTheBeansAreExcluded(CapturedOutput output) {
+
         String[] exclusions = {
             "concordat.participant.excluded-data-sources=" + SHARDED, "concordat.excluded-beans=" + OTHERS
         };
 
-        both.withPropertyValues(exclusions)
+        runner.withPropertyValues(exclusions)
                 .run(context -> assertThat(queryShards(context)).isEqualTo(1));
         assertThat(output).doesNotContain("is not supported in global");
 
-        both.withPropertyValues("concordat.excluded-beans=" + OTHERS.replace("soap,", ""))
+        runner.withPropertyValues("concordat.excluded-beans=" + OTHERS.replace("soap,", ""))
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasMessageContainingAll("ShardingSphere-JDBC", "Spring WS", "concordat.excluded-beans=soap.")

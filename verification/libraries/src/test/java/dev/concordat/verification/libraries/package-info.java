@@ -1,4 +1,4 @@
-/** Tests the starter with third-party libraries, in one application that runs in strict mode. */
+/** Tests the starter with third-party libraries, in one application. */
 @NullMarked
 package dev.concordat.verification.libraries;
 

@@ -35,7 +35,7 @@ class AotIT {
                 OrderApplication.class,
                 directory,
                 "--concordat.participant.snapshots=true",
-                "--concordat.strict=${STRICT}",
+                "--concordat.threads.contextless-work=${CONTEXTLESS_WORK}",
                 "--concordat.defaults=${DEFAULTS}",
                 "--concordat.coordinator.urls=${COORDINATORS}",
                 "--concordat.coordinator.token-file=missing");

@@ -17,7 +17,6 @@ import jakarta.jms.Topic;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,6 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.QosSettings;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
@@ -123,19 +121,33 @@ class JmsProvidersIT extends BrokerCases {
     }
 
     @Test
-    void strictModeRejectsAManagerOrTemplateThatIsNotABean() {
+    void rejectsAManagerOrTemplateThatIsNotABean() {
         JmsTemplate jms = template(JmsProvider.CLASSIC);
         ConnectionFactory factory = Objects.requireNonNull(jms.getConnectionFactory());
         TransactionTemplate transaction = new TransactionTemplate(new JmsTransactionManager(factory));
 
         assertThatThrownBy(() -> work.global(
                         () -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked"))))
-                .hasMessageContaining("rejects a message under a JmsTransactionManager");
+                .hasMessageContaining("Declare the manager as a bean");
         assertThatThrownBy(() -> work.global(() -> new JmsTemplate(factory).convertAndSend(name, "direct")))
-                .hasMessageContaining("rejects JmsTemplate.convertAndSend");
+                .hasMessageContainingAll(
+                        "JmsTemplate.convertAndSend", getClass().getName(), "bypass the outbox");
         work.global(() -> jms.convertAndSend(name, "captured"));
 
         assertThat(jms.receiveAndConvert(name)).isEqualTo("captured");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rejectsOnlyTheSendsOfATemplateThatIsNotABean(JmsProvider provider) {
+        JmsTemplate captured = template(BROKERS.factory(provider, true));
+        JmsTemplate direct = new JmsTemplate(Objects.requireNonNull(captured.getConnectionFactory()));
+        direct.convertAndSend(name, "outside");
+
+        work.both(() -> captured.convertAndSend(name, Objects.requireNonNull(captured.receiveAndConvert(name))));
+
+        assertThatThrownBy(() -> work.both(() -> direct.convertAndSend(name, "direct")))
+                .hasMessageContainingAll("JmsTemplate.convertAndSend", "bypass the outbox");
     }
 
     @Test
@@ -169,39 +181,6 @@ class JmsProvidersIT extends BrokerCases {
             work.both(() -> jms.convertAndSend(new AmbiguousTopic(name, name, false), "event"));
 
             assertThat(subscriber.receive(TIMEOUT.toMillis())).isInstanceOf(TextMessage.class);
-        }
-    }
-
-    @Nested
-    @TestPropertySource(properties = "concordat.strict=false")
-    class WithoutStrictMode {
-
-        @Test
-        void warnsOfAJmsTransactionManagerThatIsNotABean(CapturedOutput output) {
-            JmsTemplate jms = template(JmsProvider.CLASSIC);
-            TransactionTemplate transaction = new TransactionTemplate(
-                    new JmsTransactionManager(Objects.requireNonNull(jms.getConnectionFactory())));
-
-            work.global(() -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked")));
-
-            assertThat(output).contains("Declare the manager as a bean");
-            assertThat(concordat.publishedMessages()).hasSize(1);
-        }
-
-        @ParameterizedTest
-        @EnumSource
-        void warnsOnceAboutATemplateThatIsNotABean(JmsProvider provider, CapturedOutput output) {
-            JmsTemplate captured = template(BROKERS.factory(provider, true));
-            JmsTemplate direct = new JmsTemplate(Objects.requireNonNull(captured.getConnectionFactory()));
-            direct.convertAndSend(name, "outside");
-            work.both(() -> captured.convertAndSend(name, Objects.requireNonNull(captured.receiveAndConvert(name))));
-            assertThat(output).doesNotContain("bypass the outbox");
-
-            work.both(() -> numbers(2).forEach(number -> direct.convertAndSend(name, number)));
-
-            assertThat(output)
-                    .containsOnlyOnce("client=JmsTemplate.convertAndSend")
-                    .contains("caller=" + getClass().getName());
         }
     }
 

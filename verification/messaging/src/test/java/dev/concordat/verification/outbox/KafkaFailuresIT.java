@@ -20,7 +20,6 @@ import org.apache.kafka.common.test.KafkaClusterTestKit;
 import org.apache.kafka.common.test.TestKitNodes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests that a record which Kafka does not take affects only its key. */
@@ -120,7 +118,7 @@ class KafkaFailuresIT extends BrokerCases {
                 factory.getConfigurationProperties(), new StringSerializer(), new StringSerializer()))) {
             assertThatThrownBy(() -> work.both(() -> assertThat(producer.send(new ProducerRecord<>(name, "direct")))
                             .isNotNull()))
-                    .hasMessageContainingAll("rejects KafkaProducer.send", "bypass the outbox");
+                    .hasMessageContainingAll("KafkaProducer.send", "bypass the outbox");
         }
     }
 
@@ -172,23 +170,6 @@ class KafkaFailuresIT extends BrokerCases {
             assertHealthyRecordsPass("no leader", key -> send(name, 1, key, "waits"));
 
             discardRows();
-        }
-    }
-
-    @Nested
-    @TestPropertySource(properties = "concordat.strict=false")
-    class WithoutStrictMode {
-
-        @Test
-        void warnsAboutAPlainProducer(CapturedOutput output) {
-            Kafka.create(name, Map.of());
-            try (var producer = bean(new KafkaProducer<>(
-                    factory.getConfigurationProperties(), new StringSerializer(), new StringSerializer()))) {
-                work.both(() -> assertThat(producer.send(new ProducerRecord<>(name, "direct")))
-                        .succeedsWithin(TIMEOUT));
-            }
-
-            assertThat(output).contains("bypass the outbox", "client=KafkaProducer.send");
         }
     }
 

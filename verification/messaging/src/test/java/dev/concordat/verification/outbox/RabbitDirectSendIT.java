@@ -24,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -44,7 +43,6 @@ import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.support.converter.JacksonJsonMessageConverter;
 import org.springframework.amqp.support.postprocessor.GZipPostProcessor;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.test.context.TestPropertySource;
 
 /** Compares the outbox with direct sends to RabbitMQ, also when the broker rejects or returns messages. */
 @EnabledIfSystemProperty(named = "test.rabbitmq", matches = "true")
@@ -243,28 +241,20 @@ class RabbitDirectSendIT extends BrokerCases {
         assertThat(bodies(name)).isEmpty();
     }
 
-    @Nested
-    @TestPropertySource(properties = "concordat.strict=false")
-    class WithoutStrictMode {
+    @Test
+    void rejectsTemplatesThatAreNotBeans() {
+        AsyncRabbitTemplate async = bean(new AsyncRabbitTemplate(factory, "", name));
+        async.start();
 
-        @Test
-        void warnsAboutTemplatesThatAreNotBeans(CapturedOutput output) {
-            AsyncRabbitTemplate async = bean(new AsyncRabbitTemplate(factory, "", name));
-            async.start();
-            work.both(() -> rabbit.convertAndSend(name, "stored"));
-            awaitRows(0);
-            assertThat(output).doesNotContain("bypass the outbox");
+        assertThatThrownBy(() -> work.both(() -> new RabbitTemplate(factory).convertAndSend(name, "direct")))
+                .hasStackTraceContaining("RabbitTemplate.convertAndSend on")
+                .hasStackTraceContaining("bypass the outbox");
+        assertThatThrownBy(() ->
+                        work.both(() -> async.convertSendAndReceive("request").cancel(true)))
+                .hasStackTraceContaining("AsyncRabbitTemplate.convertSendAndReceive on");
+        async.stop();
 
-            work.both(() -> {
-                new RabbitTemplate(factory).convertAndSend(name, "direct");
-                async.convertSendAndReceive("request").cancel(true);
-            });
-            async.stop();
-
-            assertThat(output)
-                    .contains(
-                            "client=RabbitTemplate.convertAndSend", "client=AsyncRabbitTemplate.convertSendAndReceive");
-        }
+        assertThat(bodies(name)).isEmpty();
     }
 
     private List<String> bodies(String queue) {

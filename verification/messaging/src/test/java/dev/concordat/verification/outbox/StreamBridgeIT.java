@@ -29,7 +29,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.messaging.support.MessageBuilder;
-import org.springframework.util.StringUtils;
 
 /** Sends through Spring Cloud Stream, and restarts the service before its messages are published. */
 @Tag("long")
@@ -90,7 +89,7 @@ class StreamBridgeIT {
     }
 
     @Test
-    void strictModeFailsEveryAsynchronousSend() {
+    void failsEveryAsynchronousSend() {
         String topic = Kafka.newTopic();
         try (ConfigurableApplicationContext service = start(
                 topic,
@@ -119,10 +118,7 @@ class StreamBridgeIT {
 
         assertThat(Kafka.records(topic))
                 .allSatisfy(record -> assertThat(Kafka.header(record, "kind")).isEqualTo("order"));
-        assertThat(output)
-                .doesNotContain("non-JDBC resource")
-                .containsOnlyOnce("bypass the outbox")
-                .contains("destination=" + topic + "-async");
+        assertThat(output).doesNotContain("non-JDBC resource");
     }
 
     @Test
@@ -170,15 +166,10 @@ class StreamBridgeIT {
             send.accept("2");
             BrokerCases.eventually().until(received, List.of("1", "1", "2", "2")::equals);
         }
-        // An asynchronous send is a warning only outside strict mode.
-        String[] lenient = StringUtils.addStringToArray(options, "--concordat.strict=false");
-        try (ConfigurableApplicationContext restarted = start(destination, lenient)) {
+
+        try (ConfigurableApplicationContext restarted = start(destination, options)) {
             BrokerCases.eventually().until(() -> restarted.getBean(Relays.class).published() == 2);
             BrokerCases.eventually().until(received, List.of("1", "1", "2", "2", "3", "3")::equals);
-
-            StreamBridge bridge = restarted.getBean(StreamBridge.class);
-            bridge.setAsync(true);
-            bridge.send(destination + "-async", "warned about");
         }
     }
 

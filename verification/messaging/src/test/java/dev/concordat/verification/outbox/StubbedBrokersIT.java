@@ -184,7 +184,7 @@ class StubbedBrokersIT {
     }
 
     @Test
-    void strictModeRejectsATemplateOrManagerThatIsNotABean(
+    void rejectsATemplateOrManagerThatIsNotABean(
             @Autowired JmsTemplate jms, @Autowired AutowireCapableBeanFactory beans) {
         ConnectionFactory broker = mock(ConnectionFactory.class, RETURNS_MOCKS);
         ConnectionFactory bean =

@@ -49,17 +49,12 @@ class ConnectionResetIT {
         }
     }
 
-    /** Phase two and snapshots borrow from the application here. */
+    /** Phase two borrows from the application here. */
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, true", "MARIADB, false"})
     void unknownPoolGetsItsConnectionsBackUnchanged(Server server, boolean autoCommit) throws SQLException {
-        try (ShopOnPool shop = new ShopOnPool(
-                tomcat(server, autoCommit),
-                UnknownPool::new,
-                "concordat.participant.snapshots=true",
-                "concordat.strict=false")) {
-            for (Scenario scenario :
-                    List.of(Scenario.COMMIT, Scenario.CONVERSATION_ABORT, Scenario.OUTBOX, Scenario.CONSISTENT_READ)) {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, autoCommit), UnknownPool::new)) {
+            for (Scenario scenario : List.of(Scenario.COMMIT, Scenario.CONVERSATION_ABORT, Scenario.OUTBOX)) {
                 scenario.run(shop);
                 shop.inspector.assertUnchanged(scenario.name());
             }

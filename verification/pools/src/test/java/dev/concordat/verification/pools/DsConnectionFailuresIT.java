@@ -42,7 +42,6 @@ class DsConnectionFailuresIT {
             Map.of("master", orders),
             "spring.main.sources=" + OptionalWork.class.getName(),
             "concordat.single-transaction=true",
-            "concordat.strict=true",
             "concordat.participant.max-held=1",
             "concordat.await-completion=1m"));
     private final RoutedShop.Notes notes = context.getBean(RoutedShop.Notes.class);

@@ -59,7 +59,6 @@ class DsTxListenersIT {
                 coordinator.url(),
                 Map.of("master", RoutedDatabases.create(Server.POSTGRESQL)),
                 "spring.main.sources=" + Listeners.class.getName(),
-                "concordat.strict=true",
                 "concordat.await-completion=1m",
                 setting));
     }

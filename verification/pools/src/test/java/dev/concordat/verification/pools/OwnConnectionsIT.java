@@ -129,18 +129,17 @@ class OwnConnectionsIT {
 
     @Test
     void unknownPoolIsSharedWithAWarning(CapturedOutput output) {
-        try (RunningService service = RunningService.start(unknownPool(), SNAPSHOTS, "concordat.strict=false")) {
+        try (RunningService service = RunningService.start(unknownPool())) {
             service.deposit();
 
-            assertThat(service.inConsistentRead(service::balance)).isOne();
+            assertThat(service.balance()).isOne();
             assertThat(output).contains("not a supported pool", "Use HikariCP, Tomcat's pool, DBCP2");
         }
     }
 
     @Test
-    void strictModeRefusesSnapshotsOnAnUnknownPool() {
-        assertThatThrownBy(() -> RunningService.start(unknownPool(), SNAPSHOTS, "concordat.strict=true")
-                        .close())
+    void refusesSnapshotsOnAnUnknownPool() {
+        assertThatThrownBy(() -> RunningService.start(unknownPool(), SNAPSHOTS).close())
                 .hasStackTraceContaining("'dataSource' is not a supported pool");
     }
 

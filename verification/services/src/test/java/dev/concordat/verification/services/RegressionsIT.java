@@ -68,14 +68,14 @@ class RegressionsIT {
 
     @ParameterizedTest
     @EnumSource(Server.class)
-    void strictModeRejectsAWriteInTheTransactionOfATestQuery(Server server) {
+    void rejectsAWriteInTheTransactionOfATestQuery(Server server) {
         Service service = new Service(
                 server,
                 Pool.DBCP2,
                 JdbcProxy.NONE,
                 Access.JDBC_CLIENT,
                 Client.REST_CLIENT,
-                Set.of(Setting.AUTO_COMMIT_OFF, Setting.POOL_CHECKS, Setting.STRICT));
+                Set.of(Setting.AUTO_COMMIT_OFF, Setting.POOL_CHECKS));
         Plan plan = new Plan(
                 Set.of(),
                 Threading.COMMON_POOL,

@@ -28,7 +28,7 @@ final class SingleService implements AutoCloseable {
                 JdbcProxy.NONE,
                 access,
                 Client.REST_CLIENT,
-                Set.of(Setting.CACHES, Setting.STRICT, Setting.RECOMMENDED));
+                Set.of(Setting.CACHES, Setting.RECOMMENDED));
         tables = resources.add(new Tables(service.server()));
         instance = resources.add(new Instance(
                 service,

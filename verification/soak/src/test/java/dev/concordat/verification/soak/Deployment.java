@@ -225,7 +225,6 @@ final class Deployment implements AutoCloseable {
         return Stream.concat(
                         Stream.of(
                                 "--concordat.single-transaction=true",
-                                "--concordat.strict=true",
                                 SMALL_PROCESSOR_CACHE,
                                 "--concordat.timeout=" + Settings.RETENTION,
                                 "--spring.datasource.hikari.maximum-pool-size=8",

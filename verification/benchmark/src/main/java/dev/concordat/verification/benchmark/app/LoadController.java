@@ -30,7 +30,7 @@ class LoadController {
         this.availability = availability;
     }
 
-    /** Uses plain threads, because strict mode treats the tasks of a JDK executor differently from requests. */
+    /** Uses plain threads, because the starter treats the tasks of a JDK executor differently from requests. */
     @PostMapping("/load/{length}/{seed}")
     Result run(@PathVariable Duration length, @PathVariable long seed, @RequestBody Load load)
             throws InterruptedException {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Runs the sample as processes with crash points, and heals it after a fault. All services have {@code concordat.single-transaction}
- * and {@code concordat.strict}. The service bank-a uses MariaDB, and the others use PostgreSQL. Not thread-safe.
+ * Runs the sample as processes with crash points, and heals it after a fault. All services have {@code concordat.single-transaction}.
+ * The service bank-a uses MariaDB, and the others use PostgreSQL. Not thread-safe.
  */
 final class CrashFixture implements AutoCloseable {
 
@@ -49,8 +49,7 @@ final class CrashFixture implements AutoCloseable {
     /** Whether the bundled MariaDB runs on this platform. Otherwise bank-a uses PostgreSQL too. */
     static final boolean HAS_MARIADB = OS.LINUX.isCurrentOs() && "amd64".equals(System.getProperty("os.arch"));
 
-    private static final List<String> RECOMMENDED_SETTINGS =
-            List.of("--concordat.single-transaction=true", "--concordat.strict=true");
+    private static final List<String> RECOMMENDED_SETTINGS = List.of("--concordat.single-transaction=true");
 
     private static final int NODES = 3;
     private static final int ACCOUNTS = 100;

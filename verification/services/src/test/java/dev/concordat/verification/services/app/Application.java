@@ -83,7 +83,6 @@ public class Application {
                         "concordat.defaults=" + (service.has(Setting.RECOMMENDED) ? "2027-3" : ""),
                         // Plans and scripts begin their local transactions in the method's body.
                         "concordat.participant.missing-transactional=allow",
-                        "concordat.strict=" + service.has(Setting.STRICT),
                         "concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                         "concordat.one-phase-commit=" + service.has(Setting.ONE_PHASE_COMMIT),
                         "concordat.participant.snapshots=" + service.has(Setting.SNAPSHOTS))

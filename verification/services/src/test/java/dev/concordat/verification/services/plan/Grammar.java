@@ -31,8 +31,7 @@ record Grammar(Service service, Plan plan) {
 
     private boolean fitsSettings() {
         return (!plan.has(Feature.CONSISTENT_READ) || service.has(Setting.SNAPSHOTS))
-                && (!plan.has(Feature.ONE_PHASE) || service.has(Setting.ONE_PHASE_COMMIT))
-                && (plan.threading() != Threading.COMMON_POOL || service.has(Setting.STRICT));
+                && (!plan.has(Feature.ONE_PHASE) || service.has(Setting.ONE_PHASE_COMMIT));
     }
 
     private boolean usesWhatItDeclares() {

@@ -53,7 +53,6 @@ class PairwiseTest {
 
         assertThat(missing)
                 .isEqualTo(Set.of(
-                        Set.of(Threading.COMMON_POOL, Map.entry(Setting.STRICT, false)),
                         Set.of(Feature.CONSISTENT_READ, Map.entry(Setting.SNAPSHOTS, false)),
                         Set.of(Feature.ONE_PHASE, Map.entry(Setting.ONE_PHASE_COMMIT, false))));
     }

@@ -48,10 +48,9 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
         /** The second-level and query caches of Hibernate or MyBatis. */
         CACHES,
         VIRTUAL_THREADS,
-        STRICT,
         SNAPSHOTS,
         ONE_PHASE_COMMIT,
-        /** {@code concordat.defaults}, except that {@link #STRICT} selects strict mode. Without it, early prepare is the default. */
+        /** {@code concordat.defaults}. Without it, early prepare is the default. */
         RECOMMENDED;
 
         /** Returns the settings that are chosen at random and covered in pairs. Plans do not depend on the other one. */

@@ -100,12 +100,14 @@ class BranchPreparerTest {
 
     /** The starter cannot see the work on the unwrapped connection. */
     @Test
-    void unwrappedConnectionWithoutAnOpenTransactionForcesAnAbort() throws SQLException {
+    void writeOnTheUnwrappedConnectionIsFoundAndPrepared() throws SQLException {
+        server.returnValue("pg_current_xact_id_if_assigned", "77");
         connection.unwrap(BaseConnection.class);
 
-        assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
+        connection.commit();
 
-        assertThat(fixture.registry.rollbackCause()).isPresent();
+        assertThat(server.sent()).contains(ASSIGNED);
+        assertThat(fixture.hasSent(PREPARE)).isTrue();
     }
 
     @Test

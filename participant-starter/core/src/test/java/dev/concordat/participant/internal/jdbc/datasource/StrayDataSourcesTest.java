@@ -21,7 +21,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that beans whose writes would bypass global transactions are detected before they write. */
@@ -49,17 +48,12 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void embeddedDataSourceOnlyCausesAWarning(CapturedOutput output) {
+    void embeddedDataSourceFailsStartupToo() {
         beans.registerSingleton("tests", embedded);
-        beans.registerSingleton("template", new JdbcTemplate(new DelegatingDataSource(embedded)));
         beans.registerSingleton("own", new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:own", "sa", "")));
 
-        check();
-
-        assertThat(output)
-                .contains("created before the starter could wrap it", "dataSource=tests")
-                .contains("uses an embedded database that is not a bean", "bean=own")
-                .doesNotContain("bean=template");
+        assertThatThrownBy(this::check).hasMessageContainingAll("'tests'", "created before the starter could wrap it");
+        assertThatThrownBy(() -> check("tests")).hasMessageContainingAll("'own'", "is not a bean");
     }
 
     @Test

@@ -8,8 +8,9 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
-import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
@@ -36,11 +37,13 @@ class CapturedContextTest {
     private final BranchScope scope = scope(Duration.ofSeconds(20));
 
     private static BranchScope scope(Duration timeLeft) {
-        return TestDefaults.scope(
+        return new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 timeLeft,
-                System::nanoTime);
+                System::nanoTime,
+                new TransactionRules(true, PrepareMode.ON_REQUEST),
+                OwningCluster.STANDARD);
     }
 
     @AfterEach
@@ -273,7 +276,7 @@ class CapturedContextTest {
                     () -> {
                         try (BranchScope.Binding binding = snapshot.beginTask()) {
                             work.run();
-                            snapshot.onUncaughtFailure(new IllegalStateException("no mail"));
+                            snapshot.onFailure(new IllegalStateException("no mail"));
                         }
                     },
                     null);
@@ -290,6 +293,15 @@ class CapturedContextTest {
         });
 
         assertThat(scope.branches().rollbackCause()).isEmpty();
+    }
+
+    @Test
+    void uncaughtFailureAbortsEvenBeforeParticipating() {
+        try (BranchScope.Binding bound = scope.bind()) {
+            CapturedContext.capture().orElseThrow().onUncaughtFailure(new IllegalStateException("no mail"));
+        }
+
+        assertThat(scope.branches().rollbackCause().map(AbortCause::reason)).contains("failed-work");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -60,6 +61,7 @@ class ContextlessWorkTest {
                 Duration.ofMinutes(5),
                 System::nanoTime);
 
+        scope.setPolicy(ScopePolicy.DEFAULT, false);
         try (BranchScope.Binding binding = scope.bind()) {
             CompletableFuture.runAsync(() -> work.checkBegin(), pool).join();
         }

@@ -224,10 +224,12 @@ class ExplainedAbortsTest {
     @Test
     void namesAFailedCallToAnUnlistedHost() {
         assertThat(recordOf(() -> {
-                    call("https://alice@pay.example:8443/alice?alice").onResponse(402, name -> null);
+                    calls.open(scope(), "GET", URI.create("https://alice@pay.example:8443/alice?alice"), null)
+                            .orElseThrow()
+                            .onResponse(402, name -> null);
                     throw new IllegalStateException("alice");
                 }))
-                .contains("IllegalStateException after a PUT call to pay.example:8443 failed with status 402")
+                .contains("IllegalStateException after a GET call to pay.example:8443 failed with status 402")
                 .doesNotContain("alice");
     }
 

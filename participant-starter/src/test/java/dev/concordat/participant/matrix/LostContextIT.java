@@ -36,11 +36,11 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests what {@code concordat.strict=true} rejects, and what works as without it. */
+/** Tests the rejection of work that has lost its transaction context or could leave the transaction, and what still works. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 @Tag("long")
-class StrictModeIT {
+class LostContextIT {
 
     private RunningMatrix matrix;
     private Ledger ledger;
@@ -90,7 +90,7 @@ class StrictModeIT {
     void rejectsWritesAndCallsWithoutAnyOpenTransaction(Runner runner) {
         assertRejected(on(runner, () -> ledger.write("a")), "Ledger.write(");
         assertRejected(on(runner, () -> ledger.writeBare("b")), "Ledger.writeBare(");
-        assertRejected(on(runner, () -> call("c")), "StrictModeIT.call(");
+        assertRejected(on(runner, () -> call("c")), "LostContextIT.call(");
 
         assertThat(matrix.settledRows()).isEmpty();
     }
@@ -100,7 +100,7 @@ class StrictModeIT {
     void abortLeavesNothingOfATaskWithoutTheContext(Runner runner) {
         assertThatThrownBy(() -> global.alone(() -> {
                     assertRejected(on(runner, () -> ledger.write("a")), "Ledger.write(");
-                    assertRejected(on(runner, () -> call("b")), "StrictModeIT.call(");
+                    assertRejected(on(runner, () -> call("b")), "LostContextIT.call(");
                     throw new IllegalStateException("after all");
                 }))
                 .hasMessage("after all");
@@ -228,7 +228,7 @@ class StrictModeIT {
     }
 
     @Test
-    void knownThreadsWorkAsBefore() throws Exception {
+    void knownThreadsMayWrite() throws Exception {
         call("request");
         around.async(() -> ledger.write("async")).join();
         around.asyncOnForeignPool(() -> ledger.write("async on a JDK pool")).join();
@@ -240,7 +240,7 @@ class StrictModeIT {
                 .submit(() -> ledger.write("scheduler"))
                 .get();
         matrix.bean(ExecutorService.class)
-                .submit(new ScheduledMethodRunnable(this, StrictModeIT.class.getDeclaredMethod("scheduled")))
+                .submit(new ScheduledMethodRunnable(this, LostContextIT.class.getDeclaredMethod("scheduled")))
                 .get();
         Object unused = matrix.bean(CircuitBreakerFactory.class).create("bank").run(() -> {
             ledger.write("breaker");

@@ -19,17 +19,17 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Tests cursors and long loops in strict mode. It prefers an installed server, because 14 and 15 need a check of each query. */
+/** Tests cursors and long loops. It prefers an installed server, because 14 and 15 need a check of each query. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 @Tag("long")
 @Tag("postgresql")
-class StrictPostgresIT {
+class PostgresCursorsIT {
 
     private final StatementsService service = InstalledPostgres.preferredIn(() -> new StatementsService(true));
     private final JdbcTemplate jdbc = service.jdbc;
 
-    StrictPostgresIT() {
+    PostgresCursorsIT() {
         service.plain("main")
                 .execute(
                         "create function numbers() returns refcursor language plpgsql as 'declare c refcursor; begin open c for select 7; return c; end'");
