@@ -17,13 +17,8 @@ public record BranchOutcome(
         @Nullable String forgottenBy,
         @Nullable Boolean resolved) {
 
-    /** An outcome of a branch that no operator has resolved. */
-    public BranchOutcome(String transaction, String branch, String outcome, @Nullable String forgottenBy) {
-        this(transaction, branch, outcome, forgottenBy, null);
-    }
-
     /** An outcome of a transaction that is not reported as forgotten. */
     public BranchOutcome(String transaction, String branch, String outcome) {
-        this(transaction, branch, outcome, null);
+        this(transaction, branch, outcome, null, null);
     }
 }

@@ -24,43 +24,4 @@ public record BranchView(
         @Nullable Instant acknowledgedAt,
         @Nullable String instance,
         @Nullable String kind,
-        @Nullable String waitsFor) {
-
-    /** Creates a branch that is not a step of a saga. */
-    public BranchView(
-            String branch,
-            String participant,
-            @Nullable String vote,
-            String state,
-            int attempts,
-            @Nullable String lastError,
-            @Nullable Instant nextAttemptAt,
-            @Nullable Instant acknowledgedAt,
-            @Nullable String instance) {
-        this(
-                branch,
-                participant,
-                vote,
-                state,
-                attempts,
-                lastError,
-                nextAttemptAt,
-                acknowledgedAt,
-                instance,
-                null,
-                null);
-    }
-
-    /** Creates a branch that any instance of its participant can handle. */
-    public BranchView(
-            String branch,
-            String participant,
-            @Nullable String vote,
-            String state,
-            int attempts,
-            @Nullable String lastError,
-            @Nullable Instant nextAttemptAt,
-            @Nullable Instant acknowledgedAt) {
-        this(branch, participant, vote, state, attempts, lastError, nextAttemptAt, acknowledgedAt, null);
-    }
-}
+        @Nullable String waitsFor) {}

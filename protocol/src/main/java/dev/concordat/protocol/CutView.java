@@ -19,11 +19,6 @@ public record CutView(
         Duration timeout,
         @Nullable String restorePoint) {
 
-    /** Creates the view of snapshots. */
-    public CutView(String cut, List<String> participants, List<DatabaseSnapshot> snapshots, Duration timeout) {
-        this(cut, participants, snapshots, timeout, null);
-    }
-
     public CutView {
         participants = List.copyOf(participants);
         snapshots = List.copyOf(snapshots);

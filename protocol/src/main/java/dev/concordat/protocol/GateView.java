@@ -13,11 +13,6 @@ import org.jspecify.annotations.Nullable;
 public record GateView(
         String cluster, List<String> participants, @Nullable String token) {
 
-    /** Creates a view without a token, which is enough for a {@link CutRequest}. */
-    public GateView(String cluster, List<String> participants) {
-        this(cluster, participants, null);
-    }
-
     public GateView {
         participants = List.copyOf(participants);
     }

@@ -15,11 +15,6 @@ public record Inquiry(
         @Nullable Boolean expired,
         @Nullable String participant) {
 
-    /** Creates an inquiry that does not name its participant. */
-    public Inquiry(String transaction, String branch, @Nullable Boolean expired) {
-        this(transaction, branch, expired, null);
-    }
-
     /** Returns this inquiry in the form that older coordinators accept. */
     public Inquiry withoutParticipant() {
         return new Inquiry(transaction, branch, expired, null);

@@ -20,22 +20,4 @@ public record LeaseView(
         @Nullable String cluster,
         @Nullable String closedFor,
         @Nullable String leader,
-        @Nullable String channel) {
-
-    /** Creates the lease of an instance that receives callbacks. */
-    public LeaseView(
-            String participant,
-            String instance,
-            String url,
-            Instant expiresAt,
-            @Nullable String cluster,
-            @Nullable String closedFor,
-            @Nullable String leader) {
-        this(participant, instance, url, expiresAt, cluster, closedFor, leader, null);
-    }
-
-    /** Creates a lease without a cluster id. */
-    public LeaseView(String participant, String instance, String url, Instant expiresAt) {
-        this(participant, instance, url, expiresAt, null, null, null);
-    }
-}
+        @Nullable String channel) {}

@@ -61,65 +61,9 @@ public record TransactionHeader(
         }
     }
 
-    /** Creates the header of a transaction that is not a saga. */
-    public TransactionHeader(
-            TransactionId transaction,
-            Duration timeLeft,
-            BranchId branch,
-            boolean redirectsReported,
-            PrepareMode prepare,
-            @Nullable String passedOnBy,
-            boolean acceptsCompactBranches,
-            @Nullable String cluster,
-            boolean locked) {
-        this(
-                transaction,
-                timeLeft,
-                branch,
-                redirectsReported,
-                prepare,
-                passedOnBy,
-                acceptsCompactBranches,
-                cluster,
-                locked,
-                false);
-    }
-
-    /** Creates a header that names no cluster. */
-    public TransactionHeader(
-            TransactionId transaction,
-            Duration timeLeft,
-            BranchId branch,
-            boolean redirectsReported,
-            PrepareMode prepare,
-            @Nullable String passedOnBy,
-            boolean acceptsCompactBranches) {
-        this(
-                transaction,
-                timeLeft,
-                branch,
-                redirectsReported,
-                prepare,
-                passedOnBy,
-                acceptsCompactBranches,
-                null,
-                false);
-    }
-
-    /** Creates the header of a caller that parses only the full form of the branch list. */
-    public TransactionHeader(
-            TransactionId transaction,
-            Duration timeLeft,
-            BranchId branch,
-            boolean redirectsReported,
-            PrepareMode prepare,
-            @Nullable String passedOnBy) {
-        this(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, false);
-    }
-
     /** Creates the header of a caller that may not see redirects, for a callee that prepares on return. */
     public TransactionHeader(TransactionId transaction, Duration timeLeft, BranchId branch) {
-        this(transaction, timeLeft, branch, false, PrepareMode.ON_RETURN, null);
+        this(transaction, timeLeft, branch, false, PrepareMode.ON_RETURN, null, false, null, false, false);
     }
 
     /** Returns this header for a caller that sees redirects. */

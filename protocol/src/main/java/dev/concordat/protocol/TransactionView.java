@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wire record: a transaction as the coordinator sees it.
  *
+ * @param initiator the service that began the transaction, if it is known
  * @param status {@code active}, {@code committing}, {@code committed}, {@code aborting} or {@code aborted}
  * @param decision wire form of a {@link Decision}, absent while active
  * @param reason wire form of an {@link AbortReason}, present if the decision is to abort
+ * @param cause what went wrong, in one sentence for people; present with {@code reason}
  * @param deadline present for transactions that were begun explicitly
  * @param summary true if the transaction finished a while ago, and its deadline, delivery times and most of its
  *     timeline are no longer kept; otherwise absent
@@ -19,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 public record TransactionView(
         String transaction,
         @Nullable String name,
+        @Nullable String initiator,
         String status,
         @Nullable String decision,
         @Nullable String reason,
+        @Nullable String cause,
         Instant createdAt,
         @Nullable Instant deadline,
         @Nullable Instant decidedAt,
@@ -31,97 +35,6 @@ public record TransactionView(
         @Nullable Boolean summary,
         @Nullable String trace,
         @Nullable Boolean saga) {
-
-    /** Creates the view of a transaction that is not a saga. */
-    public TransactionView(
-            String transaction,
-            @Nullable String name,
-            String status,
-            @Nullable String decision,
-            @Nullable String reason,
-            Instant createdAt,
-            @Nullable Instant deadline,
-            @Nullable Instant decidedAt,
-            @Nullable Instant completedAt,
-            List<BranchView> branches,
-            List<TimelineEvent> timeline,
-            @Nullable Boolean summary,
-            @Nullable String trace) {
-        this(
-                transaction,
-                name,
-                status,
-                decision,
-                reason,
-                createdAt,
-                deadline,
-                decidedAt,
-                completedAt,
-                branches,
-                timeline,
-                summary,
-                trace,
-                null);
-    }
-
-    /** Creates the view of a transaction without a trace. */
-    public TransactionView(
-            String transaction,
-            @Nullable String name,
-            String status,
-            @Nullable String decision,
-            @Nullable String reason,
-            Instant createdAt,
-            @Nullable Instant deadline,
-            @Nullable Instant decidedAt,
-            @Nullable Instant completedAt,
-            List<BranchView> branches,
-            List<TimelineEvent> timeline,
-            @Nullable Boolean summary) {
-        this(
-                transaction,
-                name,
-                status,
-                decision,
-                reason,
-                createdAt,
-                deadline,
-                decidedAt,
-                completedAt,
-                branches,
-                timeline,
-                summary,
-                null);
-    }
-
-    /** Creates a view without {@code summary} and {@code trace}. */
-    public TransactionView(
-            String transaction,
-            @Nullable String name,
-            String status,
-            @Nullable String decision,
-            @Nullable String reason,
-            Instant createdAt,
-            @Nullable Instant deadline,
-            @Nullable Instant decidedAt,
-            @Nullable Instant completedAt,
-            List<BranchView> branches,
-            List<TimelineEvent> timeline) {
-        this(
-                transaction,
-                name,
-                status,
-                decision,
-                reason,
-                createdAt,
-                deadline,
-                decidedAt,
-                completedAt,
-                branches,
-                timeline,
-                null,
-                null);
-    }
 
     public TransactionView {
         branches = List.copyOf(branches);

@@ -3,7 +3,6 @@ package dev.concordat.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,6 +63,7 @@ class GoldenWireTest {
                 Arguments.of(
                         "commit",
                         new CommitRequest(
+                                null,
                                 Duration.ofSeconds(10),
                                 List.of(
                                         new BranchRequest("1", "bank-a", Vote.PREPARED.wireName(), null),
@@ -73,24 +73,31 @@ class GoldenWireTest {
                         "commit-instance",
                         new CommitRequest(
                                 null,
+                                null,
                                 List.of(
                                         new BranchRequest("1", "clinic", null, null, "i-7"),
                                         new BranchRequest("2", "bank-a", Vote.PREPARED.wireName(), null)),
                                 null)),
                 Arguments.of(
                         "commits-request",
-                        new CommitsRequest(List.of(
-                                new GroupedCommit(
-                                        ID,
-                                        List.of(new BranchRequest("1", "bank-a", Vote.PREPARED.wireName(), null)),
-                                        null),
-                                new GroupedCommit(
-                                        ID,
-                                        List.of(new BranchRequest("2", "bank-b", Vote.READ_ONLY.wireName(), null)),
-                                        "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")))),
+                        new CommitsRequest(
+                                List.of(
+                                        new GroupedCommit(
+                                                ID,
+                                                List.of(new BranchRequest(
+                                                        "1", "bank-a", Vote.PREPARED.wireName(), null)),
+                                                null,
+                                                null),
+                                        new GroupedCommit(
+                                                ID,
+                                                List.of(new BranchRequest(
+                                                        "2", "bank-b", Vote.READ_ONLY.wireName(), null)),
+                                                "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
+                                                null)),
+                                null)),
                 Arguments.of(
                         "commits-request-votes",
-                        CommitBatch.of(List.of(new CommitBatch.Item(
+                        CommitsRequest.of(List.of(new GroupedCommit(
                                 ID,
                                 List.of(new BranchRequest("1", "bank-a", null, null, "i-7")),
                                 null,
@@ -100,10 +107,13 @@ class GoldenWireTest {
                         new CommitsResponse(List.of(
                                 new GroupedAnswer(ID, 200, Map.of("transaction", ID, "status", "committing"))))),
                 Arguments.of("abort", new AbortRequest("no funds", null)),
-                Arguments.of("lease", new LeaseView("bank-a", "a1", "http://127.0.0.1:8711/concordat", AT)),
+                Arguments.of(
+                        "lease",
+                        new LeaseView("bank-a", "a1", "http://127.0.0.1:8711/concordat", AT, null, null, null, null)),
                 Arguments.of(
                         "lease-cluster",
-                        new LeaseView("bank-a", "a1", "http://127.0.0.1:8711/concordat", AT, "concordat", null, null)),
+                        new LeaseView(
+                                "bank-a", "a1", "http://127.0.0.1:8711/concordat", AT, "concordat", null, null, null)),
                 Arguments.of(
                         "lease-leader",
                         new LeaseView(
@@ -113,22 +123,37 @@ class GoldenWireTest {
                                 AT,
                                 "concordat",
                                 null,
-                                "http://n2:8700")),
+                                "http://n2:8700",
+                                null)),
                 Arguments.of(
                         "transaction",
                         new TransactionView(
                                 ID,
                                 "order",
+                                null,
                                 "committing",
                                 Decision.COMMIT.wireName(),
+                                null,
                                 null,
                                 AT,
                                 AT.plusSeconds(30),
                                 AT,
                                 null,
                                 List.of(new BranchView(
-                                        "1", "bank-a", "prepared", "prepared", 1, "no connection", AT, null)),
+                                        "1",
+                                        "bank-a",
+                                        "prepared",
+                                        "prepared",
+                                        1,
+                                        "no connection",
+                                        AT,
+                                        null,
+                                        null,
+                                        null,
+                                        null)),
                                 List.of(new TimelineEvent(AT, "commit-decided", null)),
+                                null,
+                                null,
                                 null)));
     }
 
@@ -141,18 +166,12 @@ class GoldenWireTest {
         assertThat((Object) json.readValue(golden(name), value.getClass())).isEqualTo(value);
     }
 
-    /** Released coordinators reject unknown fields. */
     @Test
-    void batchWithAllVotesIsWrittenLikeTheReleasedRequest() throws IOException {
-        CommitsRequest released = json.readValue(golden("commits-request"), CommitsRequest.class);
-        CommitBatch batch = CommitBatch.of(released.commits().stream()
-                .map(commit ->
-                        new CommitBatch.Item(commit.transaction(), commit.branches(), commit.traceparent(), null))
-                .toList());
+    void batchWithAllVotesOmitsRequestVotes() throws IOException {
+        CommitsRequest batch = CommitsRequest.of(
+                json.readValue(golden("commits-request"), CommitsRequest.class).commits());
 
-        assertThat(Json.wire().write(batch))
-                .isEqualTo(Json.wire().write(released))
-                .isEqualTo(golden("commits-request").replaceAll("\\s", ""));
+        assertThat(Json.wire().write(batch)).isEqualTo(golden("commits-request").replaceAll("\\s", ""));
     }
 
     private static String golden(String name) throws IOException {

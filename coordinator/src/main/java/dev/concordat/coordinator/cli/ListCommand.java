@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.DurationText;
 import java.net.URLEncoder;
@@ -50,20 +51,14 @@ final class ListCommand implements ShellCommand {
     @Override
     public Verdict run(Session session) {
         JsonNode page = page(session);
-        List<ShownTransaction> shown =
-                page.path("items").valueStream().map(ShownTransaction::of).toList();
-        List<TransactionView> views = shown.stream().map(ShownTransaction::view).toList();
+        List<TransactionView> views =
+                page.path("items").valueStream().map(TransactionReader::view).toList();
         String next = page.path("next").asString("");
-        session.print(page, () -> text(shown, session.now()) + hints(views, next, session));
+        session.print(page, () -> text(views, session.now()) + hints(views, next, session));
         return Verdict.CLEAN;
     }
 
-    private record Item(String cluster, JsonNode json, ShownTransaction shown) {
-
-        TransactionView view() {
-            return shown.view();
-        }
-    }
+    private record Item(String cluster, JsonNode json, TransactionView view) {}
 
     /**
      * The JSON output for several clusters.
@@ -81,7 +76,7 @@ final class ListCommand implements ShellCommand {
         Sessions.Results<JsonNode> pages = sessions.queryAll(this::page);
         List<Item> all = new ArrayList<>();
         pages.values().forEach((cluster, page) -> page.path("items")
-                .forEach(item -> all.add(new Item(cluster, item, ShownTransaction.of(item)))));
+                .forEach(item -> all.add(new Item(cluster, item, TransactionReader.view(item)))));
         all.sort(Comparator.comparing((Item item) -> item.view().transaction()).reversed());
         // Beyond the end of a cluster's page, its older transactions would be missing from the merged list.
         String end = pages.values().values().stream()
@@ -111,7 +106,7 @@ final class ListCommand implements ShellCommand {
     private static String table(List<Item> items, Instant now) {
         Table table = Table.uncut(withColumns("transaction", "cluster"));
         items.forEach(
-                item -> table.addRow(withCells(item.shown(), now, item.view().transaction(), item.cluster())));
+                item -> table.addRow(withCells(item.view(), now, item.view().transaction(), item.cluster())));
         return items.isEmpty() ? text(List.of(), now) : table.toString();
     }
 
@@ -122,8 +117,9 @@ final class ListCommand implements ShellCommand {
                 .toArray(String[]::new);
     }
 
-    private static Object[] withCells(ShownTransaction shown, Instant now, String... first) {
-        TransactionView view = shown.view();
+    private static Object[] withCells(TransactionView view, Instant now, String... first) {
+        String initiator = Objects.requireNonNullElse(view.initiator(), "");
+        String reason = Objects.requireNonNullElse(view.cause(), "");
         String name = Objects.requireNonNullElse(view.name(), "");
         return Stream.concat(
                         Stream.of(first),
@@ -132,9 +128,9 @@ final class ListCommand implements ShellCommand {
                                 Ages.since(view.createdAt(), now),
                                 view.branches().size(),
                                 Table.cut(waitsFor(view)),
-                                Table.cut(orDash(name, shown.initiator() + shown.reason())),
-                                orDash(shown.initiator(), shown.reason()),
-                                shown.reason()))
+                                Table.cut(orDash(name, initiator + reason)),
+                                orDash(initiator, reason),
+                                reason))
                 .toArray();
     }
 
@@ -174,13 +170,12 @@ final class ListCommand implements ShellCommand {
         }
     }
 
-    private static String text(List<ShownTransaction> transactions, Instant now) {
+    private static String text(List<TransactionView> transactions, Instant now) {
         if (transactions.isEmpty()) {
             return "No transaction matches.\n";
         }
         Table table = Table.uncut(withColumns("transaction"));
-        transactions.forEach(
-                shown -> table.addRow(withCells(shown, now, shown.view().transaction())));
+        transactions.forEach(view -> table.addRow(withCells(view, now, view.transaction())));
         return table.toString();
     }
 

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.cli.UndecidedTransactions.BranchRef;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorResponse;
+import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ final class ShowCommand implements ShellCommand {
                     .orElseThrow(() -> TransactionLookup.notFoundFailure(session, transaction, response));
             session.print(open, () -> TransactionText.ofOpen(open, session.now(), session.invocation()));
         } else {
-            ShownTransaction shown = ShownTransaction.of(response.body());
-            session.print(response.body(), () -> text(session, shown));
+            TransactionView view = TransactionReader.view(response.body());
+            session.print(response.body(), () -> text(session, view));
         }
         return Verdict.CLEAN;
     }
@@ -45,12 +46,11 @@ final class ShowCommand implements ShellCommand {
                 : Optional.empty();
     }
 
-    private static String text(Session session, ShownTransaction shown) {
-        TransactionView view = shown.view();
+    private static String text(Session session, TransactionView view) {
         Optional<UndecidedTransactions.Transaction> open = view.status().equals("active")
                 ? UndecidedTransactions.find(session.coordinators(), TransactionId.parse(view.transaction()))
                 : Optional.empty();
-        return TransactionText.of(shown, unlisted(session, view), session.now(), session.invocation())
+        return TransactionText.of(view, unlisted(session, view), session.now(), session.invocation())
                 + open.map(found -> "\nIt is open: " + found.describe(session.now()) + ".\n")
                         .orElse("");
     }
@@ -91,7 +91,7 @@ final class ShowCommand implements ShellCommand {
                 });
             } else {
                 documents.add(Session.withClusterField(cluster, response.body()));
-                text.append("cluster " + cluster + "\n" + text(owner, ShownTransaction.of(response.body())));
+                text.append("cluster " + cluster + "\n" + text(owner, TransactionReader.view(response.body())));
             }
         });
         if (documents.isEmpty()) {

@@ -19,24 +19,24 @@ final class TransactionText {
     private TransactionText() {}
 
     static String of(TransactionView view, Instant now, Invocation invocation) {
-        return of(ShownTransaction.of(view), List.of(), now, invocation);
+        return of(view, List.of(), now, invocation);
     }
 
     /** Also names the branches that the commit is known to have omitted. */
-    static String of(ShownTransaction shown, List<BranchRef> unlisted, Instant now, Invocation invocation) {
-        TransactionView view = shown.view();
+    static String of(TransactionView view, List<BranchRef> unlisted, Instant now, Invocation invocation) {
+
         StringBuilder text = new StringBuilder((view.saga() == null ? "transaction " : "saga ") + view.transaction()
                 + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
                 + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
                 + (view.reason() == null ? "" : ", " + view.reason())
-                + (shown.cause().isEmpty() ? "" : "\nCause: " + Printable.of(shown.cause()))
+                + (view.cause() == null ? "" : "\nCause: " + Printable.of(view.cause()))
                 + "\n" + Advice.describeState(view) + "\n");
         unlisted.forEach(
                 branch -> text.append(Printable.of("Branch " + branch.branch() + " of " + branch.participant()))
                         .append(" was rolled back, because the commit omitted it.\n"));
         text.append("begun ").append(relativeTime(view.createdAt(), now));
-        if (!shown.initiator().isEmpty()) {
-            text.append(" by ").append(Printable.of(shown.initiator()));
+        if (view.initiator() != null) {
+            text.append(" by ").append(Printable.of(view.initiator()));
         }
         if (view.decidedAt() != null) {
             text.append(", decided ").append(relativeTime(view.decidedAt(), now));

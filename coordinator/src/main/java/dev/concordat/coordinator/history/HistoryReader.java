@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.history;
 
-import dev.concordat.coordinator.rest.TransactionDetails;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -139,7 +139,7 @@ record HistoryReader(JdbcClient database, JdbcAggregateOperations aggregates, Js
 
     private HistoryView view(ResultSet row, int rowNumber) throws SQLException {
         return new HistoryView(
-                mapper.readValue(row.getString("view"), TransactionDetails.class),
+                mapper.readValue(row.getString("view"), TransactionView.class),
                 row.getObject("recorded_at", OffsetDateTime.class).toInstant());
     }
 

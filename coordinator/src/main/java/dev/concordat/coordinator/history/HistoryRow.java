@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.history;
 
-import dev.concordat.coordinator.rest.TransactionDetails;
 import dev.concordat.coordinator.rest.ViewMapper;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Finished;
+import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ record HistoryRow(
         List<String> participants,
         @Nullable String owner,
         int rank,
-        TransactionDetails view) {
+        TransactionView view) {
 
     private static final int RANK_FINISHED = 2;
     private static final int RANK_COMPLETE = 1;
@@ -32,7 +32,7 @@ record HistoryRow(
     private static final int RANK_WITH_ORIGIN = 4;
 
     static HistoryRow of(Decided transaction, ViewMapper viewMapper) {
-        TransactionDetails view = viewMapper.of(transaction);
+        TransactionView view = viewMapper.of(transaction);
         return new HistoryRow(
                 view.transaction(),
                 view.name(),
@@ -69,7 +69,7 @@ record HistoryRow(
                 List.of(),
                 owner,
                 rank < RANK_FINISHED ? 0 : RANK_FINISHED,
-                new TransactionDetails(
+                new TransactionView(
                         id,
                         null,
                         null,

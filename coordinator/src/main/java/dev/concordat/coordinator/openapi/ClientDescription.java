@@ -42,6 +42,12 @@ public final class ClientDescription implements OpenApiCustomizer {
     private static final Set<String> WITH_ORIGIN =
             Set.of("begin", "commit", "commits", "abort", "beginSaga", "beginSagaWithId", "acquireTransactionLocks");
 
+    /** The protocol's records have no Swagger annotations, because services depend on that module. */
+    private static final Map<String, String> FIELD_DESCRIPTIONS = Map.of(
+            "CommitRequest.calls", "The number of calls that participated and succeeded. A repeated call counts once",
+            "TransactionView.initiator", "The service that began the transaction, if it is known",
+            "TransactionView.cause", "What went wrong, in one sentence for people. Present with reason");
+
     private final Map<String, Method> handlers = new HashMap<>();
 
     /** Takes the methods of all controllers, and uses those that declare an operation. */
@@ -84,6 +90,11 @@ public final class ClientDescription implements OpenApiCustomizer {
 
     private static void describe(Schema<?> schema, WireRecords.Field field) {
         WireEnum.ofField(field.key()).ifPresent(keywords -> schema.addProperty(field.name(), reference(keywords)));
+        String description = FIELD_DESCRIPTIONS.get(field.key());
+        if (description != null) {
+            Objects.requireNonNull(schema.getProperties().get(field.name()), field.key())
+                    .setDescription(description);
+        }
         if (field.isRequired()) {
             schema.addRequiredItem(field.name());
         }

@@ -22,7 +22,7 @@ final class WireRecords {
 
     /** Their readers supply a default, so the components are never null. */
     private static final Set<String> DEFAULTED =
-            Set.of("CallReport.branches", "CommitsRequest.requestVotes", "WaitsRequest.waits", "WaitsRequest.holds");
+            Set.of("CallReport.branches", "WaitsRequest.waits", "WaitsRequest.holds");
 
     private final Map<String, Class<?>> records = new HashMap<>();
 

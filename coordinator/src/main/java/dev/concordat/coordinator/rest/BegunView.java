@@ -1,12 +1,13 @@
 package dev.concordat.coordinator.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.concordat.protocol.TransactionView;
 import io.swagger.v3.oas.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a begin, the only one that shows the ticket. */
 record BegunView(
-        @JsonUnwrapped TransactionDetails view,
+        @JsonUnwrapped TransactionView view,
 
         @Schema(
                 description =

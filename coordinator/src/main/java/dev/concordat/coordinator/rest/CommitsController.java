@@ -8,8 +8,11 @@ import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.BatchItems;
 import dev.concordat.coordinator.web.auth.Callers;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OriginHeader;
@@ -63,18 +66,18 @@ final class CommitsController {
                     + " unless requestVotes is true. The votes of held branches are then requested together. A commit"
                     + " that still lacks a vote after 200 ms gets 503 votes-pending, and must be sent alone.")
     @ApiResponse(responseCode = "200", description = "a result for each commit, in request order")
-    CommitsResponse commits(@RequestBody CommitsBody request, HttpServletRequest http) {
+    CommitsResponse commits(@RequestBody CommitsRequest request, HttpServletRequest http) {
         List<PendingCall<GroupedAnswer>> pending = new ArrayList<>();
         List<SharedVoting.Request> missingVotes = new ArrayList<>();
         List<@Nullable Origin> origins = OriginHeader.read(
                 http.getHeader(OriginHeader.NAME), request.commits().size());
-        for (CommitsBody.Item commit : request.commits()) {
+        for (GroupedCommit commit : request.commits()) {
             pending.add(begin(
                     commit,
                     origins.get(pending.size()),
                     http,
                     pending.isEmpty(),
-                    request.requestVotes() ? missingVotes::add : null));
+                    Boolean.TRUE.equals(request.requestVotes()) ? missingVotes::add : null));
         }
         if (!missingVotes.isEmpty()) {
             admissionLimiter.runWithoutPermits(() -> {
@@ -109,12 +112,12 @@ final class CommitsController {
     }
 
     private PendingCall<GroupedAnswer> begin(
-            CommitsBody.Item commit,
+            GroupedCommit commit,
             @Nullable Origin origin,
             HttpServletRequest http,
             boolean first,
             @Nullable Consumer<SharedVoting.Request> sharedVotes) {
-        CommitBody single = new CommitBody(null, null, commit.branches(), "decision");
+        CommitRequest single = new CommitRequest(null, null, commit.branches(), "decision");
         Requester requester = Requesters.of(http, commit.traceparent(), origin);
         return batchItems.begin(
                 Callers.of(http),

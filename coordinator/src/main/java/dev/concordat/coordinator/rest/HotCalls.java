@@ -3,6 +3,8 @@ package dev.concordat.coordinator.rest;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.HotCall;
 import dev.concordat.coordinator.web.request.NoContent;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TimedLockRequest;
@@ -22,14 +24,14 @@ class HotCalls {
     private static final List<Role> LOCK_ROLES = List.of(Role.CLIENT, Role.PARTICIPANT);
 
     @Bean
-    HotCall<CommitBody> commitOften(TransactionController transactions) {
-        return new HotCall<>("/v1/transactions/{id}/commit", Role.CLIENT, CommitBody.class, transactions::commit);
+    HotCall<CommitRequest> commitOften(TransactionController transactions) {
+        return new HotCall<>("/v1/transactions/{id}/commit", Role.CLIENT, CommitRequest.class, transactions::commit);
     }
 
     @Bean
-    HotCall<CommitsBody> commitsOften(CommitsController commits) {
+    HotCall<CommitsRequest> commitsOften(CommitsController commits) {
         return new HotCall<>(
-                "/v1/commits", Role.CLIENT, CommitsBody.class, (id, body, http) -> commits.commits(body, http));
+                "/v1/commits", Role.CLIENT, CommitsRequest.class, (id, body, http) -> commits.commits(body, http));
     }
 
     @Bean

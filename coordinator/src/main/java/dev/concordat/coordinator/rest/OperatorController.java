@@ -10,6 +10,7 @@ import dev.concordat.coordinator.web.request.NoContent;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ResolveRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -44,7 +45,7 @@ final class OperatorController {
     @PostMapping("/retry")
     @Operation(operationId = "retry", summary = "Reset the back-off and deliver now, including hazards")
     @ApiResponse(responseCode = "200", description = "the transaction")
-    TransactionDetails retry(
+    TransactionView retry(
             @PathVariable String id,
             @RequestBody(required = false) @Nullable NoContent body,
             HttpServletRequest request) {
@@ -59,7 +60,7 @@ final class OperatorController {
             description = "Record the outcome that you found at the participant. A resolved transaction is kept"
                     + " permanently.")
     @ApiResponse(responseCode = "200", description = "the transaction")
-    TransactionDetails resolve(
+    TransactionView resolve(
             @PathVariable String id,
             @PathVariable String branch,
             @RequestBody ResolveRequest body,

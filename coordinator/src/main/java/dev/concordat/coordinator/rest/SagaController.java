@@ -8,6 +8,7 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -53,7 +54,7 @@ final class SagaController {
             description = "A saga is a transaction whose steps are cancelled one at a time, last first. The default"
                     + " timeout is PT60S, and the maximum is max-saga-lifetime.")
     @ApiResponse(responseCode = "201", description = "begun; Location is its URL")
-    ResponseEntity<TransactionDetails> begin(
+    ResponseEntity<TransactionView> begin(
             @RequestBody(required = false) @Nullable SagaRequest body, HttpServletRequest http) {
         Reply.Accepted accepted = apply(null, body, http);
         return respond(HttpStatus.CREATED, accepted.transaction());
@@ -67,7 +68,7 @@ final class SagaController {
             description = "Idempotent: a repeated request changes neither the name nor the deadline.")
     @ApiResponse(responseCode = "201", description = "begun; Location is its URL")
     @ApiResponse(responseCode = "200", description = "already begun")
-    ResponseEntity<TransactionDetails> beginWithId(
+    ResponseEntity<TransactionView> beginWithId(
             @PathVariable String id,
             @RequestBody(required = false) @Nullable SagaRequest body,
             HttpServletRequest http) {
@@ -81,7 +82,7 @@ final class SagaController {
         return Rejections.acceptedOrThrow(coordinator.beginSaga(id, request.name(), timeout, Requesters.of(http)));
     }
 
-    private ResponseEntity<TransactionDetails> respond(HttpStatus status, GlobalTransaction saga) {
+    private ResponseEntity<TransactionView> respond(HttpStatus status, GlobalTransaction saga) {
         return ResponseEntity.status(status)
                 .location(URI.create("/v1/transactions/" + saga.id()))
                 .body(viewMapper.of(saga));

@@ -12,6 +12,9 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesRequest;
@@ -57,9 +60,9 @@ final class TransactionBodyReaders implements BodyReaders {
                 TransactionBodyReaders::resume,
                 BranchRequest.class,
                 TransactionBodyReaders::branch,
-                CommitBody.class,
+                CommitRequest.class,
                 this::commit,
-                CommitsBody.class,
+                CommitsRequest.class,
                 this::commits,
                 AbortRequest.class,
                 this::abort,
@@ -121,25 +124,25 @@ final class TransactionBodyReaders implements BodyReaders {
         return branch;
     }
 
-    private CommitBody commit(JsonFields fields) {
-        return new CommitBody(
+    private CommitRequest commit(JsonFields fields) {
+        return new CommitRequest(
                 fields.optionalIndex("calls", CallCount.MAX + 1),
                 fields.optionalDuration("timeout", maxLifetime()),
                 branches(fields),
                 fields.optionalValue("await", text -> Texts.oneOf(text, "completion", "decision")));
     }
 
-    private CommitsBody commits(JsonFields fields) {
+    private CommitsRequest commits(JsonFields fields) {
         boolean requestVotes = Boolean.TRUE.equals(fields.optionalFlag("requestVotes"));
-        List<CommitsBody.Item> commits = fields.list("commits", item -> batchedCommit(item, requestVotes));
+        List<GroupedCommit> commits = fields.list("commits", item -> batchedCommit(item, requestVotes));
         if (commits.size() > Limits.MAX_COMMITS) {
             throw Problem.TOO_LARGE.because(
                     "A call carries at most " + Limits.MAX_COMMITS + " commits: split the list.");
         }
-        return new CommitsBody(commits, requestVotes);
+        return new CommitsRequest(commits, requestVotes);
     }
 
-    private CommitsBody.Item batchedCommit(JsonFields fields, boolean requestVotes) {
+    private GroupedCommit batchedCommit(JsonFields fields, boolean requestVotes) {
         String transaction = fields.value("transaction", TransactionId::parse).value();
         List<BranchRequest> branches = branches(fields);
         if (branches == null || (!requestVotes && branches.stream().anyMatch(branch -> branch.vote() == null))) {
@@ -148,7 +151,7 @@ final class TransactionBodyReaders implements BodyReaders {
                             + " wait for the participants of another: send commits without votes separately, to"
                             + " /v1/transactions/{id}/commit, or in a list with requestVotes: true.");
         }
-        return new CommitsBody.Item(
+        return new GroupedCommit(
                 transaction,
                 branches,
                 fields.optionalText("traceparent", Texts.MAX_NAME),

@@ -24,8 +24,10 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.StarterAgent;
 import dev.concordat.protocol.internal.TicketContext;
@@ -117,7 +119,7 @@ final class TransactionController {
     @AllowedTo({Role.CLIENT, Role.VIEWER})
     @Operation(operationId = "get", summary = "Show a transaction with its branches and its timeline")
     @ApiResponse(responseCode = "200", description = "the transaction")
-    TransactionDetails get(@PathVariable String id, HttpServletRequest http) {
+    TransactionView get(@PathVariable String id, HttpServletRequest http) {
         GlobalTransaction transaction = Rejections.transactionOrThrow(coordinator.find(identifiers.transaction(id)));
         if (!mayRead(Callers.of(http), transaction)) {
             throw Rejections.problem(new Rejection.NotOwner(transaction.id()));
@@ -154,12 +156,12 @@ final class TransactionController {
     @ApiResponse(
             responseCode = "200",
             description = "decided to commit, durably: committed or committing",
-            content = @Content(schema = @Schema(implementation = TransactionDetails.class)))
+            content = @Content(schema = @Schema(implementation = TransactionView.class)))
     Object commit(
             @PathVariable String id,
-            @RequestBody(required = false) @Nullable CommitBody body,
+            @RequestBody(required = false) @Nullable CommitRequest body,
             HttpServletRequest http) {
-        CommitBody request = body == null ? new CommitBody(null, null, null, null) : body;
+        CommitRequest request = body == null ? new CommitRequest(null, null, null, null) : body;
         String receipts = String.join(", ", Collections.list(http.getHeaders(ReceiptsHeader.NAME)));
         return beginCommit(id, request, receipts, Requesters.of(http), http, null)
                 .await();
@@ -173,7 +175,7 @@ final class TransactionController {
      */
     PendingCall<Object> beginCommit(
             String id,
-            CommitBody request,
+            CommitRequest request,
             @Nullable String receipts,
             Requester requester,
             HttpServletRequest http,
@@ -244,7 +246,7 @@ final class TransactionController {
                     "Durable even for an unknown id: a later commit of that id is rejected. It cannot undo a call that"
                             + " did not participate, such as one to a service without the starter.")
     @ApiResponse(responseCode = "200", description = "decided to abort, durably")
-    TransactionDetails abort(
+    TransactionView abort(
             @PathVariable String id,
             @RequestBody(required = false) @Nullable AbortRequest body,
             HttpServletRequest http) {

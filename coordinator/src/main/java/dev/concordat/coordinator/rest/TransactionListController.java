@@ -10,6 +10,7 @@ import dev.concordat.coordinator.web.request.Parameters;
 import dev.concordat.coordinator.web.request.Texts;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -40,7 +41,7 @@ final class TransactionListController {
      *
      * @param next the value of {@code after} for the next page; absent on the last page
      */
-    record Page(List<TransactionDetails> items, @Nullable String next) {}
+    record Page(List<TransactionView> items, @Nullable String next) {}
 
     @GetMapping("/v1/transactions")
     @AllowedTo(Role.VIEWER)

@@ -14,6 +14,7 @@ import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.SuspendRequest;
+import dev.concordat.protocol.TransactionView;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -90,7 +91,7 @@ final class TurnController {
             summary = "End a turn in a saga, and leave the saga open",
             description = "Only for the saga's owner. Idempotent: it has no effect once the turn has ended.")
     @ApiResponse(responseCode = "200", description = "the turn has ended")
-    TransactionDetails suspend(@PathVariable String id, @RequestBody SuspendRequest body, HttpServletRequest http) {
+    TransactionView suspend(@PathVariable String id, @RequestBody SuspendRequest body, HttpServletRequest http) {
         Command.Suspend command = new Command.Suspend(
                 identifiers.transaction(id),
                 body.turn(),
@@ -109,7 +110,7 @@ final class TurnController {
             description = "Only for the saga's owner. Idempotent for a claim. Aborts the saga if its running turn has"
                     + " exceeded its timeout.")
     @ApiResponse(responseCode = "200", description = "the claim has the turn")
-    TransactionDetails resume(@PathVariable String id, @RequestBody ResumeRequest body, HttpServletRequest http) {
+    TransactionView resume(@PathVariable String id, @RequestBody ResumeRequest body, HttpServletRequest http) {
         Command.Resume command = new Command.Resume(
                 identifiers.transaction(id),
                 body.turn(),

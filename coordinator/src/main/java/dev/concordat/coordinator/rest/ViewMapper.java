@@ -23,6 +23,7 @@ import dev.concordat.protocol.LeaseView;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TraceParent;
+import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,12 +44,12 @@ public final class ViewMapper {
         this.clock = clock;
     }
 
-    public TransactionDetails of(GlobalTransaction transaction) {
+    public TransactionView of(GlobalTransaction transaction) {
         return of(transaction, List.of());
     }
 
     /** Adds the marker branch without which a starter of release 0.4 would not resume a suspended saga (ADR 84). */
-    TransactionDetails forStarter(GlobalTransaction transaction) {
+    TransactionView forStarter(GlobalTransaction transaction) {
         BranchId marker = transaction instanceof Active saga && saga.isSaga() ? TurnMarkers.missingIn(saga) : null;
         if (marker == null) {
             return of(transaction);
@@ -56,7 +57,8 @@ public final class ViewMapper {
         String readOnly = Vote.READ_ONLY.wireName();
         return of(
                 transaction,
-                List.of(new BranchView(marker.value(), "concordat", readOnly, readOnly, 0, null, null, null)));
+                List.of(new BranchView(
+                        marker.value(), "concordat", readOnly, readOnly, 0, null, null, null, null, null, null)));
     }
 
     static SagaView turnOf(Active saga) {
@@ -70,10 +72,10 @@ public final class ViewMapper {
                 instant(turn.expiresAt()));
     }
 
-    private TransactionDetails of(GlobalTransaction transaction, List<BranchView> added) {
+    private TransactionView of(GlobalTransaction transaction, List<BranchView> added) {
         AbortReason reason = reasonOf(transaction);
         TraceParent trace = transaction.header().trace();
-        return new TransactionDetails(
+        return new TransactionView(
                 transaction.id().value(),
                 transaction.header().name(),
                 transaction.header().initiator(),

@@ -24,15 +24,18 @@ class TransactionTextTest {
             new Invocation("/opt/concordat.jar", List.of(URI.create("http://n1:8700/"), URI.create("http://n2:8700/")));
 
     private static BranchView branch(String name, String state, @Nullable String error) {
-        return new BranchView(name, "bank-" + name, "prepared", state, 7, error, NOW.plusSeconds(9), null);
+        return new BranchView(
+                name, "bank-" + name, "prepared", state, 7, error, NOW.plusSeconds(9), null, null, null, null);
     }
 
     private static TransactionView view(String status, @Nullable String decision, BranchView... branches) {
         return new TransactionView(
                 ID,
                 "transfer",
+                null,
                 status,
                 decision,
+                null,
                 null,
                 CREATED,
                 CREATED.plusSeconds(60),
@@ -40,6 +43,8 @@ class TransactionTextTest {
                 null,
                 List.of(branches),
                 List.of(new TimelineEvent(CREATED, "begun", "a\u001b[2Jb")),
+                null,
+                null,
                 null);
     }
 
@@ -69,15 +74,19 @@ class TransactionTextTest {
         TransactionView view = new TransactionView(
                 ID,
                 null,
+                null,
                 "aborted",
                 "abort",
                 "vote-refused",
+                null,
                 CREATED,
                 null,
                 CREATED,
                 CREATED,
                 List.of(),
                 List.of(decided),
+                null,
+                null,
                 null);
 
         assertThat(text(view)).contains("Check the data").doesNotContain("Nothing", "none of its work");
@@ -116,7 +125,8 @@ class TransactionTextTest {
     @Test
     void retryIsPendingUntilTheBranchHasANewAttempt() {
         TransactionView before = view("committing", "commit", branch("b", "prepared", "gone"));
-        BranchView later = new BranchView("b", "bank-b", "prepared", "prepared", 8, "gone", null, null);
+        BranchView later =
+                new BranchView("b", "bank-b", "prepared", "prepared", 8, "gone", null, null, null, null, null);
 
         assertThat(RetryCommand.isInFlight(before, before)).isTrue();
         assertThat(RetryCommand.isInFlight(before, view("committing", "commit", later)))
@@ -141,8 +151,10 @@ class TransactionTextTest {
         TransactionView younger = new TransactionView(
                 "01M7Z66XP1TCR9DVA21MSKNSQF",
                 null,
+                null,
                 "aborting",
                 "abort",
+                null,
                 null,
                 CREATED,
                 null,
@@ -150,6 +162,8 @@ class TransactionTextTest {
                 null,
                 List.of(branch("a", "prepared", "gone")),
                 List.of(),
+                null,
+                null,
                 null);
 
         assertThat(ParticipantBacklog.of(List.of(younger, older)))

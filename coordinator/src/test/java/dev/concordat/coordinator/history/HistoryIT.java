@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.history.HistoryReader.HistoryPage;
 import dev.concordat.coordinator.log.FeatureLevels;
-import dev.concordat.coordinator.rest.TransactionDetails;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -16,6 +15,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.verification.support.Database;
@@ -72,7 +72,7 @@ class HistoryIT {
                 .toList();
     }
 
-    private @Nullable TransactionDetails shown(TransactionId id) {
+    private @Nullable TransactionView shown(TransactionId id) {
         HistoryReader.StoredTransaction storedTransaction = site.reader().find(id);
         return storedTransaction == null
                 ? null
@@ -113,7 +113,7 @@ class HistoryIT {
     void aTransactionIsShownAsTheCoordinatorsShowedIt() {
         TransactionId id = log.commitNamed("order", "bank-a", "bank-b");
         awaitRows(1);
-        TransactionDetails view = shown(id);
+        TransactionView view = shown(id);
         assertThat(view).isNotNull();
         assertThat(view)
                 .usingRecursiveComparison()
@@ -133,8 +133,8 @@ class HistoryIT {
 
         await().atMost(TIMEOUT)
                 .until(() -> count("select count(*) from history_transaction where name = 'place ''; --'") == 1);
-        assertThat(shown(id)).extracting(TransactionDetails::initiator).isEqualTo("orders");
-        assertThat(shown(id)).extracting(TransactionDetails::cause).isEqualTo("by a test");
+        assertThat(shown(id)).extracting(TransactionView::initiator).isEqualTo("orders");
+        assertThat(shown(id)).extracting(TransactionView::cause).isEqualTo("by a test");
     }
 
     @Test
@@ -142,7 +142,7 @@ class HistoryIT {
         TransactionId id = log.commit("bank-a");
         log.advance(Duration.ofDays(1));
         awaitRows(1);
-        assertThat(shown(id)).extracting(TransactionDetails::trace).isEqualTo(ManualClockLog.TRACE.traceId());
+        assertThat(shown(id)).extracting(TransactionView::trace).isEqualTo(ManualClockLog.TRACE.traceId());
     }
 
     @Test
@@ -225,7 +225,7 @@ class HistoryIT {
         log.acknowledge(id);
         awaitRows(1);
         store.write(List.of(early), new LogTime(7));
-        assertThat(shown(id)).extracting(TransactionDetails::status).isEqualTo("aborted");
+        assertThat(shown(id)).extracting(TransactionView::status).isEqualTo("aborted");
         assertThat(count("select written_until from history_feed")).isGreaterThan(7);
     }
 
@@ -236,9 +236,9 @@ class HistoryIT {
         TransactionId good = log.commitNamed("good", "bank-a");
         TransactionId bad = log.commitNamed("bad", "bank-a");
         awaitRows(2);
-        assertThat(shown(good)).extracting(TransactionDetails::name).isEqualTo("good");
-        assertThat(shown(bad)).extracting(TransactionDetails::name).isNull();
-        assertThat(shown(bad)).extracting(TransactionDetails::status).isEqualTo("committed");
+        assertThat(shown(good)).extracting(TransactionView::name).isEqualTo("good");
+        assertThat(shown(bad)).extracting(TransactionView::name).isNull();
+        assertThat(shown(bad)).extracting(TransactionView::status).isEqualTo("committed");
     }
 
     @Test
@@ -497,6 +497,6 @@ class HistoryIT {
         log.apply(new Command.Resolve(
                 id, new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "nul \u0000", "ann")));
         awaitRows(1);
-        assertThat(shown(id)).extracting(TransactionDetails::status).isEqualTo("committed");
+        assertThat(shown(id)).extracting(TransactionView::status).isEqualTo("committed");
     }
 }

@@ -11,6 +11,7 @@ import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Protocol;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,7 +65,7 @@ class ViewMapperTest {
         state = Protocol.apply(state, new Command.DecideCommit(Samples.id(2), List.of(branch)), later)
                 .state();
 
-        TransactionDetails view = new ViewMapper(later::instant)
+        TransactionView view = new ViewMapper(later::instant)
                 .of(Objects.requireNonNull(state.table().find(Samples.id(1))));
 
         assertThat(view.summary()).isTrue();

@@ -101,7 +101,8 @@ final class Purger {
                     id.value(),
                     inquiries.get(i).branch().value(),
                     outcome.wireName(),
-                    forgotten ? rule.owner().cluster() : null));
+                    forgotten ? rule.owner().cluster() : null,
+                    null));
         }
         return response;
     }

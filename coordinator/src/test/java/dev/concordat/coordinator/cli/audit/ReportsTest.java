@@ -73,15 +73,19 @@ class ReportsTest {
         return new ReportedStatus.Known(new TransactionView(
                 id(number).value(),
                 null,
+                null,
                 "committing",
                 "commit",
                 null,
-                then,
                 null,
                 then,
                 null,
-                List.of(new BranchView("2", "bank-b", "prepared", "prepared", 3, error, null, null)),
+                then,
+                null,
+                List.of(new BranchView("2", "bank-b", "prepared", "prepared", 3, error, null, null, null, null, null)),
                 List.of(),
+                null,
+                null,
                 null));
     }
 

@@ -152,7 +152,7 @@ final class ScriptedTransaction implements CallerTransaction {
         }
         try {
             String reason = transactions
-                    .commit(id, new CommitRequest(null, requests(), null), receipts.totals(heldBranches()))
+                    .commit(id, new CommitRequest(null, null, requests(), null), receipts.totals(heldBranches()))
                     .reason();
             transactions.cause(id).ifPresent(text -> {
                 String mismatch = AbortPrefix.LOST_CALL.parse(text).orElse(text);

@@ -22,7 +22,6 @@ import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.internal.CallReport;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TicketRequest;
 import dev.concordat.protocol.internal.json.Json;
@@ -244,8 +243,8 @@ abstract class CoordinatorContract {
 
     @Test
     void voteWithoutTheSumOfReceiptsAborts() {
-        CommitRequest commit =
-                new CommitRequest(null, List.of(new BranchRequest("1", participant, null, null, "i-1")), "decision");
+        CommitRequest commit = new CommitRequest(
+                null, null, List.of(new BranchRequest("1", participant, null, null, "i-1")), "decision");
         assertThat(send("POST", path + "/commit", commit, Map.of("Concordat-Receipts", "\"1\";sum=7"))
                         .problem())
                 .isEqualTo("400 invalid-request");
@@ -283,7 +282,7 @@ abstract class CoordinatorContract {
     private CompletableFuture<Reply> commitInBatch(@Nullable String receipts) {
         List<BranchRequest> held = List.of(new BranchRequest("1", participant, null, null, "i-1"));
         return async(() -> {
-            CommitBatch batch = CommitBatch.of(List.of(new CommitBatch.Item(id, held, null, receipts)));
+            CommitsRequest batch = CommitsRequest.of(List.of(new GroupedCommit(id, held, null, receipts)));
             JsonValue result =
                     send("POST", "/v1/commits", batch).body().path("answers").path(0);
             Reply reply = new Reply(result.path("status").asInt(0), result.path("body"));
@@ -291,7 +290,7 @@ abstract class CoordinatorContract {
                     ? send(
                             "POST",
                             path + "/commit",
-                            new CommitRequest(null, held, "decision"),
+                            new CommitRequest(null, null, held, "decision"),
                             receipts == null ? Map.of() : Map.of("Concordat-Receipts", receipts))
                     : reply;
         });
@@ -326,7 +325,10 @@ abstract class CoordinatorContract {
                 "POST",
                 "/v1/commits",
                 new CommitsRequest(
-                        List.of(new GroupedCommit(id, branches, null), new GroupedCommit(aborted, branches, null))));
+                        List.of(
+                                new GroupedCommit(id, branches, null, null),
+                                new GroupedCommit(aborted, branches, null, null)),
+                        null));
 
         assertThat(reply.body().path("answers").valueStream().map(response -> response.path("status")
                         .asInt(0)))
@@ -507,7 +509,7 @@ abstract class CoordinatorContract {
     }
 
     private Reply commit(BranchRequest... branches) {
-        return send("POST", path + "/commit", new CommitRequest(null, List.of(branches), "decision"));
+        return send("POST", path + "/commit", new CommitRequest(null, null, List.of(branches), "decision"));
     }
 
     private CompletableFuture<Reply> commitAsync(BranchRequest... branches) {

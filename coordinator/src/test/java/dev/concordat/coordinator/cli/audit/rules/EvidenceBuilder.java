@@ -100,7 +100,17 @@ final class EvidenceBuilder {
     EvidenceBuilder branch(String branch, String participant, @Nullable String vote, String state) {
         boolean acknowledged = !summary && (state.equals("committed") || state.equals("aborted"));
         branches.add(new BranchView(
-                branch, participant, vote, state, 1, null, null, acknowledged ? DECIDED.plusSeconds(1) : null));
+                branch,
+                participant,
+                vote,
+                state,
+                1,
+                null,
+                null,
+                acknowledged ? DECIDED.plusSeconds(1) : null,
+                null,
+                null,
+                null));
         return this;
     }
 
@@ -114,7 +124,7 @@ final class EvidenceBuilder {
 
     /** Adds a refused branch, which is never acknowledged. */
     EvidenceBuilder refused(String branch, String participant) {
-        branches.add(new BranchView(branch, participant, "refused", "aborted", 0, null, null, null));
+        branches.add(new BranchView(branch, participant, "refused", "aborted", 0, null, null, null, null, null, null));
         return this;
     }
 
@@ -158,8 +168,10 @@ final class EvidenceBuilder {
         reportedStatus = new ReportedStatus.Known(new TransactionView(
                 TRANSACTION.value(),
                 null,
+                null,
                 status,
                 decision,
+                null,
                 null,
                 CREATED,
                 null,
@@ -167,7 +179,9 @@ final class EvidenceBuilder {
                 null,
                 branches,
                 List.of(),
-                summary ? true : null));
+                summary ? true : null,
+                null,
+                null));
         return this;
     }
 
@@ -297,8 +311,10 @@ final class EvidenceBuilder {
         reportedStatus = new ReportedStatus.Known(new TransactionView(
                 TRANSACTION.value(),
                 null,
+                null,
                 decision == null ? "active" : "aborting",
                 decision,
+                null,
                 null,
                 CREATED,
                 CREATED.plusSeconds(3_600),

@@ -200,7 +200,8 @@ class FencePurgeIT {
                             inquiry.transaction(),
                             inquiry.branch(),
                             "abort",
-                            forgotten.test(inquiry) ? OWNER.cluster() : null))
+                            forgotten.test(inquiry) ? OWNER.cluster() : null,
+                            null))
                     .toList()));
         });
         return new Purge<>("concordat_fence", "dataSource", table, retention, new AtomicLong()::incrementAndGet);

@@ -252,7 +252,7 @@ class XaPhaseTwoIT {
                 week,
                 inquiries -> Optional.of(new OutcomesResponse(inquiries.stream()
                         .map(inquiry -> new BranchOutcome(
-                                inquiry.transaction(), inquiry.branch(), "abort", XaFixture.OWNER.cluster()))
+                                inquiry.transaction(), inquiry.branch(), "abort", XaFixture.OWNER.cluster(), null))
                         .toList())));
 
         new Purge<>("concordat_fence", "dataSource", table, week, System::nanoTime).finishPass();

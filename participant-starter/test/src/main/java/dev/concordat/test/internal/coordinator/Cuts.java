@@ -66,7 +66,7 @@ final class Cuts {
             for (String participant : cut.channels().keySet()) {
                 snapshots.addAll(export(cut, participant));
             }
-            return new CutView(id, List.copyOf(cut.channels().keySet()), snapshots, order.timeout());
+            return new CutView(id, List.copyOf(cut.channels().keySet()), snapshots, order.timeout(), null);
         } catch (Problem failed) {
             release(id);
             throw failed;

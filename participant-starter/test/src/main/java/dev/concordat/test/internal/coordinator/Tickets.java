@@ -8,8 +8,10 @@ import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TicketRequest;
 import dev.concordat.protocol.internal.TicketView;
+import dev.concordat.protocol.internal.json.Json;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +40,8 @@ final class Tickets {
         TransactionId id = Transactions.newId();
         transactions.begin(id, request.body(BeginRequest.class));
         transactions.addOrigin(id, request.origin());
-        Map<Object, Object> body = TransactionRoutes.bodyOf(transactions.get(id));
+        Map<?, ?> view = Json.wire().read(Json.wire().write(transactions.get(id).view()), Map.class);
+        Map<Object, Object> body = new LinkedHashMap<>(view);
         body.put("context", new TicketContext(id, cluster, transactions.get(id).issueTicket()).format());
         return new Response(201, body);
     }

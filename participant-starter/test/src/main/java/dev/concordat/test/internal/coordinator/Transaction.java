@@ -71,10 +71,6 @@ final class Transaction {
         }
     }
 
-    synchronized @Nullable String initiator() {
-        return initiator;
-    }
-
     boolean isOverdue() {
         return deadline != null && Instant.now().isAfter(deadline);
     }
@@ -292,9 +288,11 @@ final class Transaction {
         return new TransactionView(
                 id.value(),
                 name,
+                initiator,
                 status(),
                 decision == null ? null : decision.wireName(),
                 reason == null ? null : reason.wireName(),
+                null,
                 createdAt,
                 deadline,
                 decidedAt,

@@ -6,22 +6,20 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.ReceiptsHeader;
-import dev.concordat.protocol.internal.json.Json;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the routes that begin, decide and query transactions. */
@@ -33,27 +31,21 @@ final class TransactionRoutes {
     private final Transactions transactions;
     private final Faults faults;
 
-    /** The field of a commit that {@link CommitRequest} has no component for. */
-    record Count(@Nullable Integer calls) {}
-
     TransactionRoutes(Transactions transactions, Faults faults) {
         this.transactions = transactions;
         this.faults = faults;
     }
 
     void addTo(Router router) {
-        router.add("GET", "/v1/transactions/*", request -> bodyOf(transactions.get(id(request))));
+        router.add("GET", "/v1/transactions/*", request -> transactions
+                .get(id(request))
+                .view());
         router.add("PUT", "/v1/sagas/*", this::beginSaga);
         router.add("POST", "/v1/transactions/*/branches", this::enlist);
         router.add(
                 "POST",
                 "/v1/transactions/*/commit",
-                request -> commit(
-                        id(request),
-                        request.origin(),
-                        request.body(CommitRequest.class),
-                        receipts(request),
-                        request.body(Count.class).calls()));
+                request -> commit(id(request), request.origin(), request.body(CommitRequest.class), receipts(request)));
         router.add("POST", "/v1/transactions/*/abort", this::abort);
         router.add("POST", "/v1/commits", this::commitAll);
         router.add("POST", "/v1/outcomes", this::outcomes);
@@ -68,18 +60,10 @@ final class TransactionRoutes {
                 String.join(", ", request.headers().getOrDefault(ReceiptsHeader.NAME, List.of())), null);
     }
 
-    /** Returns the fields of the view, with the one that {@link TransactionView} has no component for. */
-    static Map<Object, Object> bodyOf(Transaction transaction) {
-        Map<?, ?> fields = Json.wire().read(Json.wire().write(transaction.view()), Map.class);
-        Map<Object, Object> body = new LinkedHashMap<>(fields);
-        Optional.ofNullable(transaction.initiator()).ifPresent(initiator -> body.put("initiator", initiator));
-        return body;
-    }
-
     private Response beginSaga(Router.Request request) {
         transactions.beginSaga(id(request), request.body(BeginRequest.class));
         transactions.addOrigin(id(request), request.origin());
-        return new Response(201, bodyOf(transactions.get(id(request))));
+        return new Response(201, transactions.get(id(request)).view());
     }
 
     private Response enlist(Router.Request request) {
@@ -89,11 +73,7 @@ final class TransactionRoutes {
     }
 
     private Response commit(
-            TransactionId id,
-            @Nullable Origin origin,
-            CommitRequest request,
-            Map<BranchId, Long> receipts,
-            @Nullable Integer calls)
+            TransactionId id, @Nullable Origin origin, CommitRequest request, Map<BranchId, Long> receipts)
             throws InterruptedException {
         // The starter repeats a commit in order to wait for its completion; that is not the next commit.
         Faults.Commit fault = transactions.isDecided(id) ? null : faults.nextCommit();
@@ -102,28 +82,27 @@ final class TransactionRoutes {
         }
         TransactionView view = fault == Faults.Commit.ABORT
                 ? transactions.abort(id, request.branches())
-                : transactions.commit(id, request, receipts, calls);
+                : transactions.commit(id, request, receipts);
         transactions.addOrigin(id, origin);
         if (fault == Faults.Commit.LOSE_RESPONSE) {
             return LOST;
         }
         Problem.requireNotAborted(view, transactions.cause(id).or(() -> transactions.refusal(id)));
-        return Response.ok(bodyOf(transactions.get(id)));
+        return Response.ok(transactions.get(id).view());
     }
 
     private CommitsResponse commitAll(Router.Request request) throws InterruptedException {
         List<GroupedAnswer> responses = new ArrayList<>();
-        List<CommitBatch.Item> commits = request.body(CommitBatch.class).commits();
+        List<GroupedCommit> commits = request.body(CommitsRequest.class).commits();
         List<@Nullable Origin> origins = request.origins(commits.size());
-        for (CommitBatch.Item item : commits) {
+        for (GroupedCommit item : commits) {
             Response response;
             try {
                 response = commit(
                         TransactionId.parse(item.transaction()),
                         origins.get(responses.size()),
-                        new CommitRequest(null, item.branches(), null),
-                        ReceiptsHeader.parse(item.receipts(), null),
-                        null);
+                        new CommitRequest(null, null, item.branches(), null),
+                        ReceiptsHeader.parse(item.receipts(), null));
             } catch (Problem problem) {
                 response = problem.response();
             }
@@ -133,14 +112,14 @@ final class TransactionRoutes {
         return new CommitsResponse(responses);
     }
 
-    private Map<Object, Object> abort(Router.Request request) {
+    private TransactionView abort(Router.Request request) {
         TransactionView view =
                 transactions.abort(id(request), request.body(AbortRequest.class).branches());
         if (view.reason() == null) {
             throw Problem.conflict("transaction-committed", "The transaction is committed.");
         }
         transactions.addOrigin(id(request), request.origin());
-        return bodyOf(transactions.get(id(request)));
+        return transactions.get(id(request)).view();
     }
 
     private OutcomesResponse outcomes(Router.Request request) {

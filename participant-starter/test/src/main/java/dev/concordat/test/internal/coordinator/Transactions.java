@@ -107,13 +107,7 @@ public final class Transactions {
     /** Decides to commit if all branches agree, and returns the transaction with either decision. */
     public TransactionView commit(TransactionId id, CommitRequest request, Map<BranchId, Long> receipts)
             throws InterruptedException {
-        return commit(id, request, receipts, null);
-    }
-
-    /** {@code calls} is the number of reported calls that the commit must contain, if the caller has given one. */
-    TransactionView commit(
-            TransactionId id, CommitRequest request, Map<BranchId, Long> receipts, @Nullable Integer calls)
-            throws InterruptedException {
+        Integer calls = request.calls();
         List<Branch> branches = branches(request.branches());
         Transaction transaction = request.branches() == null || calls != null ? get(id) : getOrCreate(id);
         Optional<String> miscount = transaction.findMiscount(calls);

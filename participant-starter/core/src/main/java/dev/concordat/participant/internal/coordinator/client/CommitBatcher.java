@@ -2,7 +2,8 @@ package dev.concordat.participant.internal.coordinator.client;
 
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
-import dev.concordat.protocol.internal.CommitBatch;
+import dev.concordat.protocol.CommitsRequest;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonValue;
@@ -45,7 +46,7 @@ final class CommitBatcher {
     record SingleRequest(
             int length, String origin, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
 
-    private record QueuedCommit(CommitBatch.Item commit, SingleRequest single, CompletableFuture<RequestResult> reply)
+    private record QueuedCommit(GroupedCommit commit, SingleRequest single, CompletableFuture<RequestResult> reply)
             implements CommitBatchPlan.Item {
 
         @Override
@@ -83,7 +84,7 @@ final class CommitBatcher {
      * Queues a commit. The future never completes exceptionally; canceling it removes the commit if it has not been
      * sent yet.
      */
-    CompletableFuture<RequestResult> submit(CommitBatch.Item commit, SingleRequest single) {
+    CompletableFuture<RequestResult> submit(GroupedCommit commit, SingleRequest single) {
         QueuedCommit queued = new QueuedCommit(commit, single, new CompletableFuture<>());
         synchronized (plan) {
             plan.add(queued);
@@ -140,7 +141,7 @@ final class CommitBatcher {
             if (batch.size() == 1) {
                 return batch.get(0).single().request().get();
             }
-            List<CommitBatch.Item> commits =
+            List<GroupedCommit> commits =
                     batch.stream().map(QueuedCommit::commit).toList();
             Duration maxTimeout = batch.stream()
                     .map(queued -> queued.single().timeout())
@@ -148,7 +149,7 @@ final class CommitBatcher {
                     .orElseThrow();
             Map<String, String> headers = OriginHeader.ofBatch(
                     batch.stream().map(QueuedCommit::origin).toList());
-            return sender.post("/v1/commits", Json.wire().write(CommitBatch.of(commits)), headers, maxTimeout);
+            return sender.post("/v1/commits", Json.wire().write(CommitsRequest.of(commits)), headers, maxTimeout);
         } catch (RuntimeException e) {
             // Do not throw: other commits may be in this batch or waiting for it, and this may be a background thread.
             return CompletableFuture.completedFuture(new RequestResult.NotDelivered("not sent: " + e));
@@ -191,7 +192,7 @@ final class CommitBatcher {
         }
     }
 
-    private static RequestResult read(CommitBatch.Item commit, JsonValue response) {
+    private static RequestResult read(GroupedCommit commit, JsonValue response) {
         JsonValue body = response.path("body");
         return CommitBatchPlan.resultFor(
                 commit.transaction(),

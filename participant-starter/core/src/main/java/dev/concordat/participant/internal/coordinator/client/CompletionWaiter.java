@@ -36,7 +36,7 @@ final class CompletionWaiter {
                 .map(BranchRequest::participant)
                 .distinct()
                 .toList();
-        String body = json.write(new CommitRequest(null, branches, "completion"));
+        String body = json.write(new CommitRequest(null, null, branches, "completion"));
         long deadline = System.nanoTime() + limit.toNanos();
         int attempt = 0;
         try {

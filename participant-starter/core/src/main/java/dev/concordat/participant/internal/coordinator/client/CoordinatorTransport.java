@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.coordinator.client;
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.HedgeBudget;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.LeaderHeader;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.OriginHeader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -195,7 +195,7 @@ public final class CoordinatorTransport {
 
     /** Posts a commit, alone or in a batch. */
     RequestResult commit(
-            CommitBatch.Item commit,
+            GroupedCommit commit,
             String path,
             String body,
             Map<String, String> headers,

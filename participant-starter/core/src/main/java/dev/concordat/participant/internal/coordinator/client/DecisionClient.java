@@ -6,9 +6,9 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.json.Json;
 import java.time.Duration;
@@ -40,10 +40,10 @@ final class DecisionClient {
         if (!receipts.isEmpty()) {
             headers.put(ReceiptsHeader.NAME, ReceiptsHeader.format(receipts, null));
         }
-        CommitBatch.Item item = new CommitBatch.Item(
+        GroupedCommit item = new GroupedCommit(
                 transaction.value(), branches, headers.get(TraceParent.NAME), headers.get(ReceiptsHeader.NAME));
         Duration votingTimeout = item.needsVotes() ? requestBudget.votingTimeout() : null;
-        String body = json.write(new CommitRequest(votingTimeout, branches, "decision"));
+        String body = json.write(new CommitRequest(null, votingTimeout, branches, "decision"));
         RequestResult reply = transport.commit(item, path(transaction, "commit"), body, headers, requestBudget, mode);
         return rejectsInstanceField(reply, branches)
                 ? new CommitReply.NothingDecided(

@@ -104,7 +104,7 @@ public final class SagaClient {
 
     /** Commits a saga whose votes are all stored, without waiting for its branches. */
     Reply commit(TransactionId saga) {
-        return send("POST", PATH + saga + "/commit", json.write(new CommitRequest(null, null, "decision")));
+        return send("POST", PATH + saga + "/commit", json.write(new CommitRequest(null, null, null, "decision")));
     }
 
     private Reply send(String method, String path, @Nullable String body) {

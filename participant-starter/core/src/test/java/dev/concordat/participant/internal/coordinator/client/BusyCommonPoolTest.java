@@ -7,8 +7,8 @@ import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.verification.support.Ports;
 import java.net.URI;
 import java.time.Duration;
@@ -81,7 +81,7 @@ class BusyCommonPoolTest {
         });
 
         for (int i = 0; i < 2; i++) {
-            var unused = groups.submit(new CommitBatch.Item(TRANSACTION.value(), List.of(), null, null), hangs);
+            var unused = groups.submit(new GroupedCommit(TRANSACTION.value(), List.of(), null, null), hangs);
         }
 
         await().atMost(BUDGET).until(() -> sent.get() == 2);

@@ -8,8 +8,8 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.Limits;
-import dev.concordat.protocol.internal.CommitBatch;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OriginHeader;
 import java.time.Duration;
@@ -74,8 +74,8 @@ class CommitBatcherTest {
     }
 
     private CompletableFuture<RequestResult> submit(String transaction, int length, String origin) {
-        CommitBatch.Item commit = new CommitBatch.Item(
-                transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null, null);
+        GroupedCommit commit =
+                new GroupedCommit(transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null, null);
         return groups.submit(
                 commit,
                 new CommitBatcher.SingleRequest(length, origin, TIMEOUT, () -> sent("alone", List.of(transaction))));
@@ -224,8 +224,8 @@ class CommitBatcherTest {
     void receiptsCountTowardsTheBodySize() {
         occupy();
         for (String transaction : List.of("first", "second")) {
-            CommitBatch.Item commit =
-                    new CommitBatch.Item(transaction, List.of(), null, "\"".repeat(Limits.MAX_BODY_BYTES / 4));
+            GroupedCommit commit =
+                    new GroupedCommit(transaction, List.of(), null, "\"".repeat(Limits.MAX_BODY_BYTES / 4));
             var unused = groups.submit(
                     commit, new CommitBatcher.SingleRequest(1, "", TIMEOUT, () -> sent("alone", List.of(transaction))));
         }
@@ -417,7 +417,7 @@ class CommitBatcherTest {
 
     @Test
     void unsendableCommitDoesNotAffectOthers() {
-        CommitBatch.Item commit = new CommitBatch.Item("t", List.of(), null, null);
+        GroupedCommit commit = new GroupedCommit("t", List.of(), null, null);
 
         CompletableFuture<RequestResult> reply =
                 groups.submit(commit, new CommitBatcher.SingleRequest(0, "", TIMEOUT, () -> {

@@ -39,7 +39,7 @@ class PurgeRuleTest {
     })
     void purgesOnlyOldRowsThatItsOwnClusterHasForgotten(
             FenceKind kind, int seconds, String outcome, @Nullable String forgottenBy, boolean purged) {
-        BranchOutcome response = new BranchOutcome(KEY.transaction().value(), "1", outcome, forgottenBy);
+        BranchOutcome response = new BranchOutcome(KEY.transaction().value(), "1", outcome, forgottenBy, null);
 
         assertThat(RULE.purgeable(row(kind, seconds), List.of(response))).isEqualTo(purged ? List.of(KEY) : List.of());
     }
@@ -47,7 +47,7 @@ class PurgeRuleTest {
     @Test
     void keepsARowThatTheResponseDoesNotMention() {
         BranchOutcome other =
-                new BranchOutcome(TransactionId.of(2, new byte[10]).value(), "1", "abort", "prod");
+                new BranchOutcome(TransactionId.of(2, new byte[10]).value(), "1", "abort", "prod", null);
 
         assertThat(RULE.purgeable(row(FenceKind.WORK, 999), List.of(other))).isEmpty();
     }
