@@ -30,7 +30,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.web.client.RestClient;
 
 /**
  * Tests conversations, in which calls of one global transaction share a local transaction, as the caller and the
@@ -456,31 +455,6 @@ class ConversationIT {
 
         assertThat(sessions()).isEmpty();
         assertThat(bank.notes()).isEmpty();
-    }
-
-    @Test
-    void olderCoordinatorsAreReportedAsNeedingAnUpgrade() {
-        coordinator.respondWith(request -> request.body().contains("instance")
-                ? new StubCoordinator.Response(
-                        400,
-                        "application/problem+json",
-                        "{\"type\":\"urn:concordat:problem:invalid-request\",\"status\":400,"
-                                + "\"detail\":\"unknown field instance\"}")
-                : StubCoordinator.committing(request));
-        Journeys journeys = bank.bean(Journeys.class);
-
-        assertThatThrownBy(() -> journeys.inConversation(() -> bank.bean(RestClient.class)
-                        .post()
-                        .uri(bank.url("/write/a"))
-                        .retrieve()
-                        .toBodilessEntity()))
-                .isInstanceOf(GlobalTransactionAbortedException.class)
-                .hasMessageContaining("upgrade them before the services");
-
-        assertThat(coordinator.decisions()).last().satisfies(request -> {
-            assertThat(request.path()).endsWith("/abort");
-            assertThat(request.body()).contains("\"branch\":\"1\"").doesNotContain("instance");
-        });
     }
 
     @Nested

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcome wire form of an {@link Outcome}
  * @param forgottenBy the cluster's id if it has no record of the transaction and can never decide it again, so that the
- *     participant's evidence is no longer needed. Absent otherwise, and always absent from older coordinators
+ *     participant's evidence is no longer needed. Absent otherwise
  * @param resolved true if an operator has resolved the branch, so that its TCC handler must not run. Absent otherwise
  */
 public record BranchOutcome(

@@ -31,9 +31,8 @@ public record BranchesHeader(List<Entry> branches) {
      * @param vote absent if and only if the branch is held open
      * @param instance the instance that holds the local transaction open and can prepare it; absent if it is not held
      *     open
-     * @param cause optional human-readable reason for a refusal. Older versions ignore it
-     * @param cluster the coordinator cluster whose decision the branch follows; absent for its participant's default cluster.
-     *     Older versions neither send nor forward it
+     * @param cause optional human-readable reason for a refusal
+     * @param cluster the coordinator cluster whose decision the branch follows; absent for its participant's default cluster
      */
     public record Entry(
             BranchId branch,
@@ -86,7 +85,7 @@ public record BranchesHeader(List<Entry> branches) {
 
         /**
          * Creates the notice that a nested call may have left a prepared branch that no list names. The initiator must then request
-         * a decision even if it has nothing to commit. Older versions take the notice for a read-only branch.
+         * a decision even if it has nothing to commit.
          *
          * @param unused an id that no branch has
          */
@@ -100,7 +99,7 @@ public record BranchesHeader(List<Entry> branches) {
         }
 
         /**
-         * Creates the notice that the call has acquired a transaction lock. Older versions take it for a read-only branch.
+         * Creates the notice that the call has acquired a transaction lock.
          *
          * @param unused an id that no branch has
          */

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wire record: an instance's result of a {@link CutOrder}. It is not part of a poll, because older nodes reject unknown fields.
+ * Wire record: an instance's result of a {@link CutOrder}.
  *
  * @param id the {@link CutOrder#id()}
  * @param clusters the ids of all clusters whose transactions the instance participates in

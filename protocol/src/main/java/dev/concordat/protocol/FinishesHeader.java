@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * The request header {@value #NAME}, with which a client announces that it commits all branches itself as soon as it
- * has the decision (contract.md 2). Its value is the client's poll channel or instance name. Older versions ignore it.
+ * has the decision (contract.md 2). Its value is the client's poll channel or instance name.
  */
 public final class FinishesHeader {
 

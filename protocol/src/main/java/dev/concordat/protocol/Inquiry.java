@@ -7,16 +7,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expired the branch has waited longer than its timeout by the participant's own clock; absent is false
  * @param participant the querying participant: if a duplicated request gave two participants the same branch, each gets
- *     its own outcome. Older versions omit it and get the outcome of the participant that has the branch
+ *     its own outcome. Without it, the response is the outcome of the participant that has the branch
  */
 public record Inquiry(
         String transaction,
         String branch,
         @Nullable Boolean expired,
-        @Nullable String participant) {
-
-    /** Returns this inquiry in the form that older coordinators accept. */
-    public Inquiry withoutParticipant() {
-        return new Inquiry(transaction, branch, expired, null);
-    }
-}
+        @Nullable String participant) {}

@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param timeLeft the remaining timeout; no clocks are compared
  * @param branch the branch id that the caller gives to this call
  * @param redirectsReported whether the caller sees redirect responses and reads their branches, instead of letting its
- *     HTTP client follow them unseen. Older versions ignore it
- * @param prepare when the callee must prepare; older versions prepare on return
+ *     HTTP client follow them unseen
+ * @param prepare when the callee must prepare
  * @param passedOnBy the callee instance that forwarded the call to the instance that holds the local transaction;
  *     absent if the call comes directly from its caller
  * @param acceptsCompactBranches whether the caller can parse {@link BranchesHeader#formatCompact()}
- * @param cluster the coordinator cluster that decides the transaction; absent for the callee's default cluster. Older versions
+ * @param cluster the coordinator cluster that decides the transaction; absent for the callee's default cluster. A callee may
  *     ignore it, so the caller must check {@link BranchesHeader.Entry#cluster()}
- * @param locked whether the transaction holds transaction locks, as far as the caller knows. Older versions ignore it
+ * @param locked whether the transaction holds transaction locks, as far as the caller knows
  * @param saga whether the callee must enlist its steps before their work. The timeout then has another parameter name,
- *     so that older versions, which would cancel out of order, reject the call
+ *     so that a callee without saga support, which would cancel out of order, rejects the call
  */
 public record TransactionHeader(
         TransactionId transaction,

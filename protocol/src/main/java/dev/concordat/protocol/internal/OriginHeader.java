@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request header {@value #NAME}: {@code "Orders.place";initiator="orders"} (ADR 102). For a batch it has one item per distinct
- * origin, with the positions of its commits: {@code "Orders.place";initiator="orders";commits="0 2"}. Older coordinators ignore it.
+ * origin, with the positions of its commits: {@code "Orders.place";initiator="orders";commits="0 2"}.
  */
 public final class OriginHeader {
 

@@ -29,7 +29,9 @@ import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.test.internal.coordinator.Transactions;
 import dev.concordat.verification.support.Http;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -390,6 +392,20 @@ abstract class CoordinatorContract {
         send("POST", path + "/abort", Map.of());
 
         assertThat(lock(path + "/locks", null).problem()).isEqualTo("409 transaction-aborted requested");
+    }
+
+    @Test
+    void lockNameInTheQueryIsTheSameLockAsInThePath() {
+        LockName name = new LockName("job/" + id + " +1&token=0%");
+        String byQuery = "/v1/lock?name=" + URLEncoder.encode(name.value(), StandardCharsets.UTF_8);
+        long token = send("PUT", byQuery, new TimedLockRequest("a", Duration.ofMinutes(1), null, null))
+                .body()
+                .path("token")
+                .asLong(-1);
+
+        assertThat(send("GET", name.path(), null).text("holder")).isEqualTo("a");
+        assertThat(send("DELETE", byQuery + "&token=" + token, null).status()).isEqualTo(204);
+        assertThat(send("GET", byQuery, null).problem()).isEqualTo("404 lock-not-held");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Transaction locks and timed locks. Waiters are not queued, and a deadlock ends when a wait does. Thread-safe. */
@@ -32,11 +33,16 @@ final class Locks {
 
     void addTo(Router router) {
         router.add("PUT", "/v1/transactions/*/locks", this::acquireForTransaction);
-        router.add("PUT", "/v1/locks/*", this::acquireTimed);
-        router.add("GET", "/v1/locks/*", request -> held(request.variable(1))
+        addLockRoutes(router, "/v1/locks/*", request -> request.variable(1));
+        addLockRoutes(router, "/v1/lock", request -> Problem.required(request.parameter("name"), "name"));
+    }
+
+    private void addLockRoutes(Router router, String path, Function<Router.Request, String> nameOf) {
+        router.add("PUT", path, request -> acquireTimed(new LockName(nameOf.apply(request)).value(), request));
+        router.add("GET", path, request -> held(nameOf.apply(request))
                 .orElseThrow(() -> new Problem(404, "lock-not-held", "The lock is free.")));
-        router.add("DELETE", "/v1/locks/*", request -> {
-            release(request.variable(1), Long.parseLong(Problem.required(request.parameter("token"), "token")));
+        router.add("DELETE", path, request -> {
+            release(nameOf.apply(request), Long.parseLong(Problem.required(request.parameter("token"), "token")));
             return new Response(204, null);
         });
     }
@@ -72,8 +78,7 @@ final class Locks {
         return true;
     }
 
-    private LockView acquireTimed(Router.Request http) {
-        String name = new LockName(http.variable(1)).value();
+    private LockView acquireTimed(String name, Router.Request http) {
         TimedLockRequest request = http.body(TimedLockRequest.class);
         AtomicReference<@Nullable LockView> acquired = new AtomicReference<>();
         Wait.until(Objects.requireNonNullElse(request.maxWait(), Duration.ZERO), () -> {

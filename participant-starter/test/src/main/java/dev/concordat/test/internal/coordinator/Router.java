@@ -42,7 +42,7 @@ final class Router implements HttpHandler {
         String parameter(String name) {
             return Stream.of(String.valueOf(query).split("&"))
                     .filter(pair -> pair.startsWith(name + "="))
-                    .map(pair -> pair.substring(name.length() + 1))
+                    .map(pair -> URLDecoder.decode(pair.substring(name.length() + 1), StandardCharsets.UTF_8))
                     .findFirst()
                     .orElse(null);
         }
@@ -85,7 +85,7 @@ final class Router implements HttpHandler {
     private Response respond(HttpExchange exchange) throws IOException, InterruptedException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         String path = exchange.getRequestURI().getRawPath();
-        String query = exchange.getRequestURI().getQuery();
+        String query = exchange.getRequestURI().getRawQuery();
         try {
             for (Route route : routes) {
                 Matcher matcher = route.path().matcher(path);

@@ -64,8 +64,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider {
             throw new InvalidDataAccessApiUsageException(
                     "The coordinators reject lockAtMostFor = " + configuration.getLockAtMostFor()
                             + " of the job " + configuration.getName()
-                            + ". Shorten it, or raise their concordat.max-lock-ttl"
-                            + " (concordat.max-lifetime in older versions). " + e.getMessage(),
+                            + ". Shorten it, or raise their concordat.max-lock-ttl. " + e.getMessage(),
                     e);
         }
     }

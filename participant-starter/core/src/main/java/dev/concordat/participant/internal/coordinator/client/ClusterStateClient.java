@@ -7,22 +7,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Queries whether a cluster decides new transactions, and what it checks. Thread-safe. */
+/** Queries whether a cluster decides new transactions. Thread-safe. */
 public final class ClusterStateClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStateClient.class);
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
 
-    /** The builds before 0.6, and a node that has announced none. */
-    private static final Pattern IGNORES_RECEIPTS = Pattern.compile("(0\\.[0-5]\\..*)?");
-
     private final CoordinatorTransport transport;
-    private volatile boolean checksReceipts;
 
     ClusterStateClient(CoordinatorTransport transport) {
         this.transport = transport;
@@ -35,27 +30,11 @@ public final class ClusterStateClient {
             return Optional.empty();
         }
         JsonValue body = ResponseBodies.tree(response.body());
-        String id = body.path("cluster").asString("");
         boolean decides =
                 !isClosed(body.path("lostUntil").asString("")) && (body.hasNonNull("leader") || servesReads(budget));
         return body.hasNonNull("members")
-                ? Optional.of(new ClusterState(id.isEmpty() ? null : id, decides))
+                ? Optional.of(new ClusterState(body.path("cluster").asString(""), decides))
                 : Optional.empty();
-    }
-
-    /** Whether every node is known to compare the receipts of a commit with its votes. Queries the cluster until that is so. */
-    public boolean checksReceipts(Duration budget) {
-        if (!checksReceipts
-                && transport.send("GET", "/v1/cluster", null, budget) instanceof RequestResult.Responded response
-                && response.status() == OK) {
-            JsonValue body = ResponseBodies.tree(response.body());
-            checksReceipts = body.hasNonNull("members")
-                    && body.path("members")
-                            .valueStream()
-                            .map(member -> member.path("build").asString(""))
-                            .noneMatch(IGNORES_RECEIPTS.asMatchPredicate());
-        }
-        return checksReceipts;
     }
 
     private static boolean isClosed(String lostUntil) {

@@ -135,10 +135,7 @@ public final class CoordinatorClient {
         return headers;
     }
 
-    /**
-     * Queries the outcomes of prepared branches, omitting the participant name for older coordinators. Returns empty if
-     * no coordinator gave a usable response.
-     */
+    /** Queries the outcomes of prepared branches. Returns empty if no coordinator gave a usable response. */
     public Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, Duration budget) {
         return outcomes.outcomes(inquiries, budget);
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CoordinatorTransport {
 
-    /** Without this user agent, coordinators assume an older starter that knows only the old problem types. */
+    /** Identifies the starter to the coordinators and to proxies. */
     private static final String USER_AGENT = "concordat-starter";
 
     private final CoordinatorSettings settings;
@@ -41,7 +41,6 @@ public final class CoordinatorTransport {
     private final HedgeBudget hedges = new HedgeBudget();
     private final AtomicReference<@Nullable Endpoint> preferred = new AtomicReference<>();
     private final NodeList nodeList;
-    private final LegacyNodes legacyNodes = new LegacyNodes(System::nanoTime);
     private final LeaderHint leaderHint = new LeaderHint(System::nanoTime);
     private final Map<BatchKey, CommitBatcher> batchers = new ConcurrentHashMap<>();
     private final ClusterCheck clusterCheck;
@@ -237,22 +236,6 @@ public final class CoordinatorTransport {
         } finally {
             response.cancel(true);
         }
-    }
-
-    /** Posts {@code body}, or {@code legacyBody} to nodes of an older version that reject it. */
-    RequestResult sendWithFallback(String path, String body, String legacyBody, Duration budget) {
-        return send(
-                (node, timeout, inlineWait) -> {
-                    Supplier<CompletableFuture<RequestResult>> fallback =
-                            () -> attempt(request("POST", path, legacyBody, Map.of(), node, timeout), Duration.ZERO);
-                    return legacyNodes.contains(node)
-                            ? fallback.get()
-                            : legacyNodes.withFallback(
-                                    node,
-                                    attempt(request("POST", path, body, Map.of(), node, timeout), inlineWait),
-                                    fallback);
-                },
-                RequestBudget.of(budget));
     }
 
     private interface AttemptSender {

@@ -19,7 +19,6 @@ import java.util.Map;
 /** Sends commit and abort requests. */
 final class DecisionClient {
 
-    private static final int BAD_REQUEST = 400;
     private static final int TOO_LARGE = 413;
 
     private final Json json = Json.wire();
@@ -45,12 +44,7 @@ final class DecisionClient {
         Duration votingTimeout = item.needsVotes() ? requestBudget.votingTimeout() : null;
         String body = json.write(new CommitRequest(null, votingTimeout, branches, "decision"));
         RequestResult reply = transport.commit(item, path(transaction, "commit"), body, headers, requestBudget, mode);
-        return rejectsInstanceField(reply, branches)
-                ? new CommitReply.NothingDecided(
-                        CommitReply.NothingDecided.REJECTED,
-                        "the coordinators do not support held branches: upgrade them"
-                                + " before the services, or use @GlobalTransactional(prepare = Prepare.ON_RETURN)")
-                : CommitReply.of(reply, ResponseBodies::decision);
+        return CommitReply.of(reply, ResponseBodies::decision);
     }
 
     CommitReply abort(
@@ -61,30 +55,13 @@ final class DecisionClient {
             Duration budget) {
         String body = json.write(new AbortRequest(reason, branches));
         RequestResult reply = transport.post(path(transaction, "abort"), body, headers, RequestBudget.of(budget));
-        if (rejectsInstanceField(reply, branches)) {
-            String legacyBody = json.write(new AbortRequest(
-                    reason,
-                    branches.stream().map(DecisionClient::withoutInstance).toList()));
-            reply = transport.post(path(transaction, "abort"), legacyBody, headers, RequestBudget.of(budget));
-        } else if (!branches.isEmpty()
+        if (!branches.isEmpty()
                 && reply instanceof RequestResult.Responded response
                 && response.status() == TOO_LARGE) {
             // The list and the enlisted branches exceed the limit together. Recovery rolls back the listed ones.
             return abort(transaction, reason, List.of(), headers, budget);
         }
         return CommitReply.of(reply, ResponseBodies::decision);
-    }
-
-    /** Coordinator versions that predate {@code prepare=on-request} reject the {@code instance} field. */
-    private static boolean rejectsInstanceField(RequestResult reply, List<BranchRequest> branches) {
-        return reply instanceof RequestResult.Responded response
-                && response.status() == BAD_REQUEST
-                && response.body().contains("instance")
-                && branches.stream().anyMatch(branch -> branch.instance() != null);
-    }
-
-    private static BranchRequest withoutInstance(BranchRequest branch) {
-        return new BranchRequest(branch.branch(), branch.participant(), branch.vote(), branch.callback());
     }
 
     static String path(TransactionId transaction, String call) {

@@ -68,7 +68,7 @@ public final class TicketClient {
                 : failure(result);
     }
 
-    /** Returns immediately. If the request is lost, or an older coordinator rejects it, inquiries end the branches. */
+    /** Returns immediately. If the request is lost, inquiries end the branches. */
     public void reportUncounted(TransactionId transaction, CallReport call) {
         transport.postInBackground(DecisionClient.path(transaction, "uncounted"), json.write(call), UNCOUNTED_BUDGET);
     }

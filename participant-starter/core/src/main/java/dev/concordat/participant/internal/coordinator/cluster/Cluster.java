@@ -32,7 +32,7 @@ public final class Cluster {
         UNCHECKED,
         AVAILABLE,
         UNAVAILABLE,
-        /** Its URLs lead to a cluster with another or an unknown id. */
+        /** Its URLs lead to a cluster with another id. */
         MISCONFIGURED
     }
 
@@ -104,16 +104,7 @@ public final class Cluster {
         ClusterState state = client().clusterState().state(CHECK_BUDGET).orElse(null);
         if (state == null) {
             status = previous == Status.AVAILABLE ? Status.UNAVAILABLE : previous;
-        } else if (state.id() == null && !isDefault) {
-            // An older node does not report its cluster, so it could be any, and would call committed transactions
-            // aborted.
-            status = Status.MISCONFIGURED;
-            if (previous != Status.MISCONFIGURED) {
-                LOG.error(
-                        "A node of a cluster does not report its cluster id, so the cluster is not used. Upgrade all its nodes, cluster={}",
-                        id);
-            }
-        } else if (state.id() != null && !state.id().equals(id)) {
+        } else if (!state.id().equals(id)) {
             status = Status.MISCONFIGURED;
             if (previous != Status.MISCONFIGURED) {
                 LOG.error(

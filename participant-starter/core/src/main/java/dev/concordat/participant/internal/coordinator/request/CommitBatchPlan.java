@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommitBatchPlan<C extends CommitBatchPlan.Item> {
 
-    /** How long batching stays off after a group was not understood, by a node of an older version or by a proxy. */
+    /** How long batching stays off after a group was not understood, for example by a proxy. */
     public static final Duration BATCHING_BACKOFF = Duration.ofSeconds(10);
 
     /** How long a commit waits for an earlier request to return, if the limit allows another request in flight. */

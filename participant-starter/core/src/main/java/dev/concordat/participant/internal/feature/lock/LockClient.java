@@ -81,45 +81,30 @@ public final class LockClient {
 
     /** Acquires a timed lock. */
     public Reply acquire(LockName name, String holder, Duration ttl, Duration maxWait) throws InterruptedException {
-        return sendForLock(
-                name,
-                path -> put(path, Map.of(), maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining)));
+        return put(pathOf(name), Map.of(), maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining));
     }
 
     /** Renews a timed lock. With its token, a late duplicate cannot acquire it again. */
     public Reply renew(LockName name, String holder, Duration ttl, long token) {
-        return sendForLock(
-                name,
-                path -> sendUninterruptibly("PUT", path, json.write(new TimedLockRequest(holder, ttl, token, null))));
+        return sendUninterruptibly("PUT", pathOf(name), json.write(new TimedLockRequest(holder, ttl, token, null)));
     }
 
     /** Releases a timed lock. */
     public Reply release(LockName name, long token) {
-        return sendForLock(
-                name,
-                path -> sendUninterruptibly(
-                        "DELETE", path + (path.contains("?") ? "&" : "?") + "token=" + token, null));
+        String path = pathOf(name);
+        return sendUninterruptibly("DELETE", path + (path.contains("?") ? "&" : "?") + "token=" + token, null);
     }
 
     /** Reads a lock. */
     public Reply find(LockName name) {
-        return sendForLock(name, path -> reply(transport.send("GET", path, null, BUDGET)));
+        return reply(transport.send("GET", pathOf(name), null, BUDGET));
     }
 
-    @FunctionalInterface
-    private interface Request<E extends Exception> {
-        Reply sendTo(String path) throws E;
-    }
-
-    /** Sends the name in the query if a proxy could alter it in the path. Older coordinators accept only the path. */
-    private static <E extends Exception> Reply sendForLock(LockName name, Request<E> request) throws E {
-        if (UNSAFE_IN_PATH.matcher(name.value()).find()) {
-            Reply reply = request.sendTo("/v1/lock?name=" + URLEncoder.encode(name.value(), StandardCharsets.UTF_8));
-            if (!reply.problem().equals("not-found")) {
-                return reply;
-            }
-        }
-        return request.sendTo(name.path());
+    /** Puts the name in the query if a proxy could alter it in the path. */
+    private static String pathOf(LockName name) {
+        return UNSAFE_IN_PATH.matcher(name.value()).find()
+                ? "/v1/lock?name=" + URLEncoder.encode(name.value(), StandardCharsets.UTF_8)
+                : name.path();
     }
 
     /** A cancelled task must still be able to release its lock. */
@@ -182,7 +167,7 @@ public final class LockClient {
     /**
      * Reports lock waits.
      *
-     * @return the response, which is one without news if no node responded; empty if the coordinators reject reports, as older versions do
+     * @return the response, which is one without news if no node responded; empty if the coordinators reject the report
      */
     public Optional<WaitsResponse> report(WaitsRequest report) {
         RequestResult result = transport.send("POST", WaitsRequest.PATH, json.write(report), REPORT_BUDGET);

@@ -28,10 +28,7 @@ public final class LockFailures {
                         + reply.detail()
                         + (NothingDecided.reasonWithoutResponse(reply.detail()).equals(NothingDecided.TLS_FAILURE)
                                 ? " (" + NothingDecided.TLS_FAILURE + ")"
-                                : ". Locks need a quorum of coordinators at feature level 6 or higher"));
-            case "not-found" ->
-                new InvalidDataAccessApiUsageException(failed
-                        + "the coordinators do not support locks, or not this name behind a proxy. Upgrade them");
+                                : ". Locks need a quorum of coordinators"));
             case "invalid-request" -> new InvalidRequest(failed + reply.detail() + " (invalid-request)");
             default -> new InvalidDataAccessApiUsageException(failed + reply.detail() + " (" + reply.problem() + ")");
         };

@@ -27,16 +27,17 @@ final class SagaCalls implements ScopeExtension {
         return header.withSaga(true);
     }
 
-    /** Explains a 400 without a branch list, with which an older starter rejects the header of a saga. */
+    /** Explains a 400 without a branch list, with which a participant without saga support rejects the header of a saga. */
     @Override
     public Optional<AbortHeader> afterCallWithoutBranches(Supplier<String> callee, int status) {
         if (status != BAD_REQUEST) {
             return Optional.empty();
         }
-        return Optional.of(new AbortHeader(
-                AbortCode.SAGA_UNSUPPORTED.wireName(),
-                callee.get() + " returned 400 without the header " + BranchesHeader.NAME
-                        + ", as a starter does that does not support sagas. Upgrade every service that a saga calls"));
+        return Optional.of(
+                new AbortHeader(
+                        AbortCode.SAGA_UNSUPPORTED.wireName(),
+                        callee.get() + " returned 400 without the header " + BranchesHeader.NAME
+                                + ", as a participant does that does not support sagas. Every service that a saga calls must accept saga-timeout and steps=enlist"));
     }
 
     /** Aborts a saga if a service on the way has rebuilt the header without the saga's parameters. */

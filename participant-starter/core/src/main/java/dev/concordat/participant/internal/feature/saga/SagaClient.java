@@ -8,7 +8,6 @@ import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
-import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
@@ -60,12 +59,6 @@ public final class SagaClient {
 
         boolean isNotFound() {
             return status == 404 || status == 410;
-        }
-
-        /** Whether the node or the cluster's feature level lacks the route. */
-        boolean isUnsupported() {
-            return status == 405
-                    || ProblemType.slugOf(body.path("type").asString("")).equals("not-found");
         }
 
         /** Returns the abort reason for a saga that cannot continue without this request. */

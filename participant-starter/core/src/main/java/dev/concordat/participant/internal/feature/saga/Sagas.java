@@ -107,7 +107,7 @@ public final class Sagas implements TransactionFeature {
                     scope.transaction(),
                     reply.abortReason(),
                     "the saga could not begin, so its method did not run: " + reply.detail()
-                            + " (sagas need upgraded coordinators, and a timeout within their concordat.max-saga-lifetime)",
+                            + " (a saga needs a timeout within the coordinators' concordat.max-saga-lifetime)",
                     null);
         }
         return initiate(scope, null);
@@ -121,7 +121,7 @@ public final class Sagas implements TransactionFeature {
 
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */
     private BranchScope resume(TransactionId id, BranchScope request, GlobalTransactionOptions options) {
-        Suspensions.Claim claim = new Suspensions(clusters, participant).claim(id, request.timeLeft());
+        Suspensions.Claim claim = new Suspensions(clusters).claim(id, request.timeLeft());
         BranchScope scope = new BranchScope(
                 id,
                 BranchRegistry.ofResumedSaga(
@@ -138,7 +138,7 @@ public final class Sagas implements TransactionFeature {
         EnlistingSaga saga = new EnlistingSaga(scope, coordinators(scope), participant, claim);
         scope.extend(saga);
         scope.extend(new SagaCalls(scope));
-        scope.extend(new SagaCompletion(scope, saga, new Suspensions(clusters, participant), claim));
+        scope.extend(new SagaCompletion(scope, saga, new Suspensions(clusters), claim));
         return scope;
     }
 

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
-import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.SuspendRequest;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Suspensions {
 
-    static final String DIED = "the request that resumed the saga has died or exceeded its timeout";
+    private static final String DIED = "the request that resumed the saga has died or exceeded its timeout";
 
     /** A callback may arrive before the request that caused it has suspended the saga. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
@@ -44,24 +43,14 @@ final class Suspensions {
     private static final long PAUSE_MILLIS = 50;
 
     private final Clusters clusters;
-    private final ParticipantName participant;
 
-    Suspensions(Clusters clusters, ParticipantName participant) {
+    Suspensions(Clusters clusters) {
         this.clusters = clusters;
-        this.participant = participant;
     }
 
-    /**
-     * The right to continue a saga, with branch ids below {@code prefix}.
-     *
-     * @param turn null if it was claimed with a marker
-     */
+    /** The right to continue a saga, with branch ids below {@code prefix}. */
     record Claim(
-            OwningCluster cluster,
-            Instant deadline,
-            BranchId prefix,
-            EarlierBranches earlier,
-            @Nullable ResumeRequest turn) {}
+            OwningCluster cluster, Instant deadline, BranchId prefix, EarlierBranches earlier, ResumeRequest turn) {}
 
     /**
      * The branches of a resumed saga's earlier requests.
@@ -74,39 +63,26 @@ final class Suspensions {
 
     private record Found(Cluster cluster, JsonValue view) {}
 
-    /** Ends the turn in the way in which it was claimed. {@code claim} is null in the request that began the saga. */
+    /** Ends the turn. {@code claim} is null in the request that began the saga. */
     Optional<CommitReply> suspend(BranchScope scope, @Nullable Claim claim, List<BranchRequest> branches) {
         Cluster cluster = clusters.get(scope.cluster());
-        ResumeRequest turn = claim == null ? null : claim.turn();
-        if (claim != null && turn == null) {
-            return markers(cluster, scope.transaction()).suspend(branches);
-        }
         SagaClient.Reply reply = new SagaClient(cluster)
                 .suspend(
                         scope.transaction(),
-                        turn == null
+                        claim == null
                                 ? new SuspendRequest(0, null, branches)
-                                : new SuspendRequest(turn.turn(), turn.claim(), branches));
-        if (reply.isUnsupported() && claim == null) {
-            return markers(cluster, scope.transaction()).suspend(branches);
-        }
+                                : new SuspendRequest(
+                                        claim.turn().turn(), claim.turn().claim(), branches));
         if (reply.isOk()) {
             return Optional.empty();
         }
         if (reply.isUncertain()) {
-            return notConfirmed(reply);
+            return Optional.of(new CommitReply.Unknown("the saga's suspension was not confirmed: " + reply.detail()));
         }
         return reasonOf(reply.body())
                 .<CommitReply>map(CommitReply.Aborted::new)
-                .or(() -> notSuspended(reply.abortReason(), reply.detail()));
-    }
-
-    static Optional<CommitReply> notSuspended(String reason, String cause) {
-        return Optional.of(new CommitReply.NothingDecided(reason, "the saga could not be suspended: " + cause));
-    }
-
-    static Optional<CommitReply> notConfirmed(SagaClient.Reply reply) {
-        return Optional.of(new CommitReply.Unknown("the saga's suspension was not confirmed: " + reply.detail()));
+                .or(() -> Optional.of(new CommitReply.NothingDecided(
+                        reply.abortReason(), "the saga could not be suspended: " + reply.detail())));
     }
 
     Claim claim(TransactionId id, Duration timeout) {
@@ -138,56 +114,51 @@ final class Suspensions {
     private Optional<Claim> tryClaim(TransactionId id, Found found, Duration timeout) {
         SagaClient coordinators = new SagaClient(found.cluster());
         SagaClient.Reply latest = coordinators.findTurn(id);
-        if (latest.isUnsupported()) {
-            return tryMarker(id, found, timeout);
-        }
         if (!isAccepted(id, latest) || !latest.body().path("state").asString("").equals(SagaView.SUSPENDED)) {
             return Optional.empty();
         }
         ResumeRequest turn = request(latest.body().path("turn").asInt(0) + 1, timeout);
         SagaClient.Reply reply = coordinators.resume(id, turn);
-        if (reply.isUnsupported()) {
-            return tryMarker(id, found, timeout);
-        }
         if (reply.isUncertain()) {
             // Frees the saga whether the resume has arrived, is late or is lost.
             coordinators.suspend(id, new SuspendRequest(turn.turn(), turn.claim(), null));
         }
-        return isAccepted(id, reply)
-                ? Optional.of(
-                        claimOf(found.cluster(), reply.body(), Markers.prefixOfTurn(reply.body(), turn.turn()), turn))
-                : Optional.empty();
-    }
-
-    private Optional<Claim> tryMarker(TransactionId id, Found found, Duration timeout) {
-        return markers(found.cluster(), id)
-                .tryClaim(found.view(), timeout)
-                .map(prefix -> claimOf(found.cluster(), found.view(), prefix, null));
+        return isAccepted(id, reply) ? Optional.of(claimOf(found.cluster(), reply.body(), turn)) : Optional.empty();
     }
 
     /** Returns false if another request or a decision came first, and throws after any other failure. */
-    static boolean isAccepted(TransactionId id, SagaClient.Reply reply) {
+    private static boolean isAccepted(TransactionId id, SagaClient.Reply reply) {
         if (!reply.isOk() && !reply.isConflict()) {
             throw notResumed(id, State.UNAVAILABLE, reply.detail());
         }
         return reply.isOk();
     }
 
-    private Claim claimOf(Cluster cluster, JsonValue view, BranchId prefix, @Nullable ResumeRequest turn) {
+    private Claim claimOf(Cluster cluster, JsonValue view, ResumeRequest turn) {
         return new Claim(
                 clusters.hasMultiple() ? cluster.asOwner(true) : clusters.defaultOwner(),
                 Instant.parse(view.path("deadline").asString("")),
-                prefix,
+                prefixOfTurn(view, turn.turn()),
                 earlierBranches(view),
                 turn);
+    }
+
+    /**
+     * Returns the prefix of a turn's branch ids, which sorts after those of all earlier turns. A stored saga may have turns that
+     * were claimed with a branch {@code resumed.n}, and whose prefix is {@code rn}.
+     */
+    private static BranchId prefixOfTurn(JsonValue view, int turn) {
+        long claims = view.path("branches")
+                .valueStream()
+                .filter(branch -> branch.path("branch").asString("").startsWith("resumed."))
+                .count();
+        return new BranchId((claims == 0 ? "" : "r" + claims + ".") + "t" + turn);
     }
 
     /** A resume of turn 0 never starts a turn, but like any resume it aborts a saga whose request has exceeded its timeout. */
     private void abortIfTimedOut(TransactionId id, Found found) {
         SagaClient.Reply reply = new SagaClient(found.cluster()).resume(id, request(0, Duration.ZERO));
-        Optional<String> reason = reply.isUnsupported()
-                ? markers(found.cluster(), id).abortIfTimedOut(found.view())
-                : reasonOf(reply.body());
+        Optional<String> reason = reasonOf(reply.body());
         if (reason.isPresent()) {
             throw new GlobalTransactionAbortedException(id, reason.get(), DIED, null);
         }
@@ -200,10 +171,6 @@ final class Suspensions {
 
     private static Optional<String> reasonOf(JsonValue body) {
         return Optional.of(body.path("reason").asString("")).filter(reason -> !reason.isEmpty());
-    }
-
-    private Markers markers(Cluster cluster, TransactionId id) {
-        return new Markers(cluster, participant, id);
     }
 
     /** A failed call leaves a step without a vote, or a guard whose branch is not enlisted. */

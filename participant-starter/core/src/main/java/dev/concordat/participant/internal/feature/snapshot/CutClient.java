@@ -102,8 +102,6 @@ final class CutClient {
         if (!(result instanceof RequestResult.Responded response)) {
             return "no coordinator could serve the request, as during a failover: " + result;
         }
-        return response.status() == NOT_FOUND
-                ? "the coordinators run an older version without consistent reads. Upgrade them"
-                : ResponseBodies.decision(response).detail();
+        return ResponseBodies.decision(response).detail();
     }
 }

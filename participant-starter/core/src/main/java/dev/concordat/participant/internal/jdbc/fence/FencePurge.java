@@ -144,7 +144,7 @@ public final class FencePurge implements PurgedTable<Branch> {
         if (rows > 0 && logged.tryAcquire("retained")) {
             LOG.info(
                     "Fence rows past the retention are kept until the coordinators report their transactions as"
-                            + " forgotten, which older coordinators never do, table={}, rows={}",
+                            + " forgotten, table={}, rows={}",
                     store.get().table().name(),
                     rows);
         }

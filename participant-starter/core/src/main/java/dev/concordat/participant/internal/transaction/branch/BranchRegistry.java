@@ -291,11 +291,6 @@ public final class BranchRegistry {
         return held.totals();
     }
 
-    /** Whether a commit needs the coordinators to check the receipts, because a call got no connection. */
-    public synchronized boolean needsReceiptCheck() {
-        return held.hasUnconnectedCall() && !held.isEmpty() && causes.first().isEmpty();
-    }
-
     /** Records that the coordinators will compare the votes with {@link #receipts}. */
     public synchronized void markReceiptsChecked() {
         receiptsChecked = true;

@@ -29,7 +29,7 @@ public enum CallDecision {
                 + StructuredField.quote(call.value());
     }
 
-    /** Returns empty if the value has no decision about this call, as in a response from version 0.8 or earlier. */
+    /** Returns empty if the value has no decision about this call. */
     public static Optional<CallDecision> parse(@Nullable String value, BranchId call) {
         if (value == null || value.isEmpty()) {
             return Optional.empty();

@@ -23,7 +23,7 @@ public record CalleeFailure(String participant, @Nullable String cause) {
                 + (cause == null ? "" : ";cause=" + StructuredField.quote(AbortCause.oneLine(cause, MAX_CAUSE)));
     }
 
-    /** Returns empty if the value explains no failure of this call, as in a response from version 0.9 or earlier. */
+    /** Returns empty if the value explains no failure of this call. */
     public static Optional<CalleeFailure> parse(@Nullable String value, BranchId call) {
         if (value == null || !value.contains("participant=")) {
             return Optional.empty();

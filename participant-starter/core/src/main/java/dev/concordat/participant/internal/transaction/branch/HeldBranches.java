@@ -126,10 +126,6 @@ final class HeldBranches {
         anyUnconnected = true;
     }
 
-    boolean hasUnconnectedCall() {
-        return anyUnconnected;
-    }
-
     /**
      * Records the entry if it is a callee's {@link #notice}, and returns whether it is.
      *

@@ -115,7 +115,8 @@ public final class Initiator {
         if (finishLocally(scope)) {
             return;
         }
-        if (scope.branches().needsReceiptCheck() && areReceiptsChecked(scope)) {
+        // A saga may be suspended, and then commits without the receipts of this request.
+        if (SagaContext.of(scope).isEmpty()) {
             scope.branches().markReceiptsChecked();
         }
         CompletionIntent intent = scope.branches().sealForCompletion();
@@ -132,12 +133,6 @@ public final class Initiator {
                 scope,
                 firstStep(scope, intent),
                 awaitCompletion == null ? settings.awaitCompletion() : awaitCompletion);
-    }
-
-    /** A saga may be suspended, and then commits without the receipts of this request. */
-    private boolean areReceiptsChecked(BranchScope scope) {
-        return SagaContext.of(scope).isEmpty()
-                && coordinators(scope).clusterState().checksReceipts(settings.decisionBudget());
     }
 
     private static void markTimedOut(BranchScope scope) {

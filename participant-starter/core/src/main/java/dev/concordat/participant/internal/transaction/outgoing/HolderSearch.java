@@ -13,7 +13,7 @@ public final class HolderSearch {
 
     private static final int SENDS_PER_INSTANCE = 32;
 
-    /** Assumed for an older starter, which does not name its instance. */
+    /** Assumed for a server that does not name its instance. */
     private static final int UNNAMED_INSTANCES = 16;
 
     private final Set<String> instances = new HashSet<>();

@@ -140,7 +140,7 @@ class BatchedConversationsTest {
     }
 
     @Test
-    void olderCoordinatorGetsEachCommitAlone() {
+    void sendsEachCommitAloneAfterARejectedBatch() {
         Response unknownField = new Response(
                 400, "{\"type\":\"urn:concordat:problem:invalid-request\",\"detail\":\"unknown field requestVotes\"}");
 

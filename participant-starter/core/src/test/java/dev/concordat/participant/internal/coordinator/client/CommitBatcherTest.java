@@ -325,7 +325,7 @@ class CommitBatcherTest {
         }
 
         @Test
-        void fallsBackToSingleCommitsForAnOlderNode() {
+        void fallsBackToSingleCommitsIfABatchIsRejected() {
             group.response().complete(new RequestResult.Responded(404, REFUSED));
 
             assertThat(sent.subList(2, 5))

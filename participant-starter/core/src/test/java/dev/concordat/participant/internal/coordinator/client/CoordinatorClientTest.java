@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -53,16 +52,6 @@ class CoordinatorClientTest {
     private StubCoordinator.Request only() {
         assertThat(coordinator.requests()).hasSize(1);
         return coordinator.requests().get(0);
-    }
-
-    /** The empty build is that of a node which has announced none. */
-    @ParameterizedTest
-    @CsvSource({"0.6.0+aaf1b9ca, true", "0.11.0, true", "0.5.0+75ef341d, false", "0.1.0, false", "'', false"})
-    void clusterChecksReceiptsOnlyIfEveryNodeDoes(String build, boolean checks) {
-        coordinator.respondWith(
-                request -> new Response(200, "{\"members\":[{\"build\":\"0.10.0\"},{\"build\":\"" + build + "\"}]}"));
-
-        assertThat(client.clusterState().checksReceipts(BUDGET)).isEqualTo(checks);
     }
 
     @Test

@@ -68,21 +68,18 @@ class TimedLockFaultsTest {
     }
 
     @Test
-    void olderCoordinatorIsNotMistakenForAHeldLock() {
+    void unknownRouteIsNotMistakenForAHeldLock() {
         first.respondWith(request -> new Response(404, "{\"type\":\"urn:concordat:problem:not-found\"}"));
 
-        assertThatThrownBy(() -> locks.tryAcquire("job", Duration.ofMinutes(1)))
-                .hasMessageContaining("do not support locks");
+        assertThatThrownBy(() -> locks.tryAcquire("job", Duration.ofMinutes(1))).hasMessageContaining("not-found");
     }
 
     @Test
-    void nameWithASlashGoesIntoThePathOnlyForOlderCoordinators() {
-        first.respondWith(request -> request.path().equals("/v1/lock") ? problem(404, "not-found") : GRANTED);
+    void nameWithASlashStaysOutOfThePath() {
+        first.respondWith(request -> GRANTED);
 
         assertThat(locks.tryAcquire("a/b", Duration.ofMinutes(1))).isPresent();
-        assertThat(first.requests())
-                .extracting(StubCoordinator.Request::path)
-                .containsExactly("/v1/lock", "/v1/locks/a/b");
+        assertThat(first.requests()).extracting(StubCoordinator.Request::path).containsExactly("/v1/lock");
     }
 
     @Test

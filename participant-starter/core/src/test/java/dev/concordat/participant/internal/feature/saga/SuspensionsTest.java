@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.testapp.TestDefaults;
-import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
@@ -59,10 +58,8 @@ class SuspensionsTest {
         server.start();
         try {
             URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            Suspensions suspensions = new Suspensions(
-                    TestDefaults.clusters(
-                            TestClients.of(TestClients.settings(List.of(url), null, LIMIT, LIMIT, LIMIT))),
-                    new ParticipantName("agency"));
+            Suspensions suspensions = new Suspensions(TestDefaults.clusters(
+                    TestClients.of(TestClients.settings(List.of(url), null, LIMIT, LIMIT, LIMIT))));
 
             assertThatThrownBy(() -> suspensions.claim(SAGA, LIMIT))
                     .isInstanceOfSatisfying(SagaNotSuspendedException.class, refused -> assertThat(refused.state())

@@ -33,7 +33,7 @@ class TransactionOriginTest {
     }
 
     @Test
-    void olderCallerHasNoOrigin() {
+    void originIsUnknownWithoutItsParameters() {
         assertThat(CallParameters.parse(HEADER.format()).origin()).isEqualTo(TransactionOrigin.UNKNOWN);
     }
 }

@@ -59,11 +59,10 @@ class UnconnectedCallsTest {
     }
 
     @Test
-    void retryAbortsUnlessTheCoordinatorsCheckReceipts() {
+    void retryAbortsIfTheCommitCarriesNoReceipts() {
         failToConnect(registry);
         succeed(registry, RESERVE, true);
 
-        assertThat(registry.needsReceiptCheck()).isTrue();
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
@@ -15,8 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests requests with held branches, older coordinators that do not support them, and the lookup of instance URLs. */
-class OlderCoordinatorsTest {
+/** Tests requests with held branches, and the lookup of instance URLs. */
+class HeldBranchRequestsTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
 
@@ -26,8 +27,8 @@ class OlderCoordinatorsTest {
     private static final TransactionId ID = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
     private static final BranchRequest HELD = new BranchRequest("1", "bank", null, null, "bank-0");
     private static final BranchRequest VOTED = new BranchRequest("2", "bank", "prepared", null);
-    private static final Response UNKNOWN_FIELD = new Response(
-            400, "{\"type\":\"urn:concordat:problem:invalid-request\",\"detail\":\"unknown field instance\"}");
+    private static final Response INVALID = new Response(
+            400, "{\"type\":\"urn:concordat:problem:invalid-request\",\"detail\":\"a branch is listed twice\"}");
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final CoordinatorClient client = client("");
@@ -63,46 +64,20 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void commitRejectedForTheInstanceFieldDecidedNothing() {
-        coordinator.respondWith(request -> UNKNOWN_FIELD);
+    void invalidCommitDecidedNothing() {
+        coordinator.respondWith(request -> INVALID);
 
         assertThat(client.commit(ID, List.of(VOTED, HELD), BUDGET, BUDGET, true, null))
-                .isInstanceOfSatisfying(CommitReply.NothingDecided.class, nothing -> assertThat(nothing.detail())
-                        .contains("upgrade them before the services", "prepare = Prepare.ON_RETURN"));
+                .isInstanceOf(CommitReply.NothingDecided.class);
     }
 
     @Test
-    void otherRejectionIsNotMistakenForAnOlderCoordinator() {
-        coordinator.respondWith(request -> UNKNOWN_FIELD);
-        assertThat(detail(client.commit(ID, List.of(VOTED), BUDGET, BUDGET, true, null)))
-                .doesNotContain("upgrade them");
+    void inquiryNamesTheParticipant() {
+        coordinator.respondWith(request -> new Response(200, "{\"outcomes\":[]}"));
 
-        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
-        assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT, true, null)))
-                .doesNotContain("upgrade them");
-
-        coordinator.respondWith(request -> new Response(409, "{\"detail\":\"instance\"}"));
-        assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT, true, null)))
-                .doesNotContain("upgrade them");
-    }
-
-    private static String detail(CommitReply reply) {
-        return reply.toString();
-    }
-
-    @Test
-    void abortRejectedForTheInstanceFieldIsResentWithoutIt() {
-        coordinator.respondWith(
-                request -> request.body().contains("instance") ? UNKNOWN_FIELD : StubCoordinator.committing(request));
-
-        assertThat(client.abort(ID, "requested", List.of(VOTED, HELD), BUDGET))
-                .isEqualTo(new CommitReply.Aborted("requested"));
-        assertThat(bodies()).hasSize(2);
-        assertThat(bodies().get(1))
-                .contains("\"branch\":\"1\"")
-                .contains("\"branch\":\"2\"")
-                .contains("\"vote\":\"prepared\"")
-                .doesNotContain("instance");
+        assertThat(client.outcomes(List.of(new Inquiry(ID.value(), "1", null, "bank")), BUDGET))
+                .isPresent();
+        assertThat(bodies()).singleElement().asString().contains("\"participant\":\"bank\"");
     }
 
     @Test
