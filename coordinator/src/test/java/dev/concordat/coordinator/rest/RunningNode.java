@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.CoordinatorApplication;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.log.raft.ClusterClock;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;
@@ -24,6 +25,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -103,7 +106,19 @@ final class RunningNode implements AutoCloseable {
         return run(node.arguments());
     }
 
-    private static RunningNode run(List<String> arguments) {
+    /** Starts a node whose system clock is the given one. */
+    static RunningNode start(InstantSource clock, List<String> arguments) {
+        RunningNode node = run(arguments, new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                return bean instanceof ClusterClock ? new ClusterClock(clock) : bean;
+            }
+        });
+        node.awaitReadiness(200);
+        return node;
+    }
+
+    private static RunningNode run(List<String> arguments, BeanPostProcessor... processors) {
         List<String> all = new ArrayList<>(List.of("--spring.autoconfigure.exclude=" + STARTER));
         all.addAll(arguments);
         SpringApplication application = new SpringApplication(CoordinatorApplication.class);
@@ -112,6 +127,8 @@ final class RunningNode implements AutoCloseable {
                 .filter(initializer -> !initializer.getClass().getName().startsWith("dev.concordat.participant."))
                 .toList());
         application.addInitializers(context -> hideTestParameters(context.getEnvironment()));
+        application.addInitializers(
+                context -> List.of(processors).forEach(context.getBeanFactory()::addBeanPostProcessor));
         return new RunningNode(application.run(all.toArray(String[]::new)));
     }
 
