@@ -10,6 +10,8 @@ import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.BranchCall;
+import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
 import java.net.http.HttpResponse;
@@ -399,14 +401,10 @@ class ConversationIT {
     void refusesAVoteRequestMeantForAnotherInstance() throws Exception {
         call("/write/a", "1");
 
-        String response = bank.client()
-                .postJson(
-                        "/concordat/prepare",
-                        "{\"coordinator\":\"concordat\",\"instance\":\"i-7\",\"branches\":[{\"transaction\":\""
-                                + transaction + "\",\"branch\":\"1\"}]}")
-                .body();
+        List<BranchResult> votes =
+                bank.client().orders().execute("prepare", List.of(new BranchCall(transaction, "1")), "i-7");
 
-        assertThat(response).contains("\"result\":\"refused\"");
+        assertThat(votes).extracting(BranchResult::result).containsExactly("refused");
         assertThat(sessions()).isEmpty();
     }
 

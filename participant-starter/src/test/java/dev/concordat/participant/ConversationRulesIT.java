@@ -268,10 +268,10 @@ class ConversationRulesIT {
         CompletableFuture<Void> stop = CompletableFuture.runAsync(leaving::close);
         assertRejectsNewTransaction(leaving);
         String vote = order(leaving, "prepare");
-        stop.join();
 
         assertThat(vote).contains("\"result\":\"prepared\"");
         assertThat(order(bank, "commit")).contains("\"result\":\"done\"");
+        stop.join();
         assertThat(bank.notes()).containsExactly("a");
     }
 

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.testapp.CommitListener;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.BranchCall;
+import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -13,11 +15,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a participant as its callers and coordinators see it, over HTTP and with a real database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -73,7 +78,7 @@ class ParticipantIT {
     }
 
     @Test
-    void commitCallbackMakesTheWorkVisibleAndIsIdempotent() throws Exception {
+    void commitOrderMakesTheWorkVisibleAndIsIdempotent() throws Exception {
         call("/write/a", "1");
 
         assertThat(order("commit", "1")).contains("\"result\":\"done\"");
@@ -84,7 +89,7 @@ class ParticipantIT {
     }
 
     @Test
-    void theAbortCallbackRollsBackAndRefusesLateWork() throws Exception {
+    void abortOrderRollsBackAndRefusesLateWork() throws Exception {
         call("/write/a", "1");
 
         assertThat(order("abort", "1")).contains("\"result\":\"done\"");
@@ -140,19 +145,17 @@ class ParticipantIT {
     }
 
     @Test
-    void manyBranchesAreFinishedInOneCall() throws Exception {
+    void manyBranchesAreFinishedInOneOrder() throws Exception {
         for (int i = 1; i <= 20; i++) {
             call("/write/n" + i, Integer.toString(i));
         }
-        StringBuilder branches = new StringBuilder();
-        for (int i = 1; i <= 20; i++) {
-            branches.append(i == 1 ? "" : ",").append(branch(Integer.toString(i)));
-        }
+        List<BranchCall> branches = IntStream.rangeClosed(1, 20)
+                .mapToObj(i -> new BranchCall(transaction, Integer.toString(i)))
+                .toList();
 
-        HttpResponse<String> response =
-                bank.client().postJson("/concordat/commit", body("concordat", branches.toString()));
+        List<BranchResult> results = bank.client().orders().execute("commit", branches, null);
 
-        assertThat(response.body().split("\"done\"", -1)).hasSize(21);
+        assertThat(results).extracting(BranchResult::result).hasSize(20).containsOnly("done");
         assertThat(bank.notes()).hasSize(20);
     }
 
@@ -273,26 +276,23 @@ class ParticipantIT {
         assertThat(bank.notes()).isEmpty();
     }
 
-    @Test
-    void malformedCallbacksAreRefusedAndDoNothing() throws Exception {
-        for (String body : List.of(
-                "",
-                "[]",
-                "{}",
-                "{\"coordinator\":\"concordat\",\"branches\":[{}]}",
-                "{\"branches\":7}",
-                body("concordat", "{\"transaction\":\"x'y\",\"branch\":\"1\"}"),
-                body(
-                        "concordat",
-                        "{\"transaction\":\"" + transaction + "\",\"branch\":\"1'; drop table note; --\"}"))) {
-            assertThat(bank.client().postJson("/concordat/abort", body).statusCode())
-                    .as(body)
-                    .isEqualTo(400);
-        }
-        assertThat(bank.client()
-                        .postJson("/concordat/abort", body("other", branch("1")))
-                        .statusCode())
-                .isEqualTo(409);
+    @ParameterizedTest
+    @ValueSource(strings = {"prepare", "commit", "abort"})
+    void orderPostedToTheServiceFindsAnUnknownPathAndLeavesItsBranchPrepared(String action) {
+        call("/write/a", "1");
+        List<String> prepared = bank.prepared();
+        String order = """
+                {"coordinator":"concordat","branches":[{"transaction":"%s","branch":"1"},
+                                                       {"transaction":"%<s","branch":"2"}]}""".formatted(transaction);
+
+        HttpResponse<String> response = bank.client().postJson("/concordat/" + action, order);
+
+        HttpResponse<String> unknown = bank.client().postJson("/concordat/unknown", order);
+        assertThat(response.statusCode()).isEqualTo(unknown.statusCode()).isEqualTo(404);
+        assertThat(response.headers().firstValue("Content-Type"))
+                .isEqualTo(unknown.headers().firstValue("Content-Type"));
+        assertThat(bank.prepared()).hasSize(1).isEqualTo(prepared);
+        assertThat(bank.notes()).isEmpty();
         assertThat(bank.fence()).isEmpty();
     }
 
@@ -304,29 +304,7 @@ class ParticipantIT {
         return response.headers().firstValue("Concordat-Branches").orElse("no header");
     }
 
-    /** The URL that a service registers does not include the base path of its controllers. */
-    @Test
-    void callbacksAreReachableUnderAnyControllerBasePath() throws Exception {
-        try (RunningNotes below = RunningNotes.start("below", coordinator, "spring.mvc.servlet.path=/api")) {
-            HttpResponse<String> response = below.client().postJson("/concordat/abort", body("concordat", branch("1")));
-
-            assertThat(response.statusCode()).isEqualTo(200);
-            assertThat(response.body()).contains("\"result\":\"done\"");
-        }
-    }
-
     private String order(String order, String branch) {
-        HttpResponse<String> response =
-                bank.client().postJson("/concordat/" + order, body("concordat", branch(branch)));
-        assertThat(response.statusCode()).isEqualTo(200);
-        return response.body();
-    }
-
-    private String branch(String branch) {
-        return "{\"transaction\":\"" + transaction + "\",\"branch\":\"" + branch + "\"}";
-    }
-
-    private static String body(String cluster, String branches) {
-        return "{\"coordinator\":\"" + cluster + "\",\"branches\":[" + branches + "]}";
+        return bank.client().order(order, transaction, branch);
     }
 }

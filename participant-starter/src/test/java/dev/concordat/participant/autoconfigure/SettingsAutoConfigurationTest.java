@@ -44,10 +44,10 @@ class SettingsAutoConfigurationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "concordat.participant.token.file, x, Did you mean concordat.participant.token-file",
-        "concordat.participant.tokn, x, Did you mean concordat.participant.token",
-        "concordat.participant.token[0], x, which takes one value",
-        "concordat.participant.auth-token, x, Did you mean concordat.participant.token",
+        "concordat.coordinator.token.file, x, Did you mean concordat.coordinator.token-file",
+        "concordat.coordinator.tokn, x, Did you mean concordat.coordinator.token",
+        "concordat.coordinator.token[0], x, which takes one value",
+        "concordat.coordinator.auth-token, x, Did you mean concordat.coordinator.token",
         "concordat.token-file, x, .token-file",
         "concordat.coordinator.ssl.bundle, x, Did you mean concordat.coordinator.ssl-bundle",
         "concordat.timeout, 30, Write 30s for seconds",
@@ -63,9 +63,9 @@ class SettingsAutoConfigurationTest {
 
     @Test
     void failsOnAMisspeltTokenVariableWithoutShowingItsValue() {
-        withVariables(Map.of("CONCORDAT_PARTICIPANTS_TOKEN", "hunter2")).run(context -> assertThat(context)
+        withVariables(Map.of("CONCORDAT_COORDINATORS_TOKEN", "hunter2")).run(context -> assertThat(context)
                 .getFailure()
-                .hasMessageContaining("(CONCORDAT_PARTICIPANT_TOKEN)")
+                .hasMessageContaining("(CONCORDAT_COORDINATOR_TOKEN)")
                 .hasMessageNotContaining("hunter2"));
     }
 
@@ -99,11 +99,11 @@ class SettingsAutoConfigurationTest {
 
     @Test
     void warnsOfQuotesInAValueWithoutShowingIt(CapturedOutput output) {
-        withVariables(Map.of("CONCORDAT_PARTICIPANT_TOKEN", "\"hunter2\""))
+        withVariables(Map.of("CONCORDAT_COORDINATOR_TOKEN", "\"hunter2\""))
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output.getAll())
-                .contains("concordat.participant.token: the quotes")
+                .contains("concordat.coordinator.token: the quotes")
                 .doesNotContain("hunter2");
     }
 
@@ -112,7 +112,7 @@ class SettingsAutoConfigurationTest {
         with(Map.of(
                         "concordat.coordinator.urls", "http://a:1, ,http://b:1,",
                         "concordat.participant.excluded-data-sources", "reports,",
-                        "concordat.participant.token", "secret ",
+                        "concordat.coordinator.token", "secret ",
                         "concordat.participant.url", "http://c:1 ",
                         "concordat.coordinator.token-file", "~/token",
                         "concordat.timeout", "20s "))
@@ -121,7 +121,7 @@ class SettingsAutoConfigurationTest {
                     assertThat(bound.coordinator().urls())
                             .containsExactly(URI.create("http://a:1"), URI.create("http://b:1"));
                     assertThat(bound.participant().excludedDataSources()).containsExactly("reports");
-                    assertThat(bound.participant().token()).isEqualTo("secret");
+                    assertThat(bound.coordinator().token()).isEqualTo("secret");
                     assertThat(bound.participant().url()).hasToString("http://c:1");
                     assertThat(bound.coordinator().tokenFile()).isEqualTo(System.getProperty("user.home") + "/token");
                     assertThat(bound.timeout()).isEqualTo(Duration.ofSeconds(20));

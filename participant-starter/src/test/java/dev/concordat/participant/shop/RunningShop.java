@@ -76,7 +76,7 @@ public final class RunningShop implements AutoCloseable {
         write(dataSource, text, () -> {});
     }
 
-    /** Sends an order for one branch to the callback endpoint, and returns the response. */
+    /** Executes an order for one branch, and returns the JSON of its result. */
     public String order(String order, String transaction, String branch) {
         return client.order(order, transaction, branch);
     }

@@ -1,24 +1,30 @@
 package dev.concordat.participant.testapp;
 
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
+import dev.concordat.protocol.BranchCall;
+import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.verification.support.Http;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.ApplicationContext;
 
-/** Sends a running service the requests of its callers and of a coordinator. Thread-safe. */
+/** Sends a running service the requests of its callers and the orders of a coordinator. Thread-safe. */
 public final class ServiceClient {
 
     private final Http http = new Http(Duration.ofMinutes(2));
     private final URI service;
+    private final ApplicationContext context;
 
     public ServiceClient(ApplicationContext context) {
         this.service =
                 URI.create("http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port"));
+        this.context = context;
     }
 
     /** Posts to the path, with this value of the header {@code Concordat-Transaction}. */
@@ -34,11 +40,16 @@ public final class ServiceClient {
         return waitFor(() -> http.sendJson("POST", service.resolve(path), json));
     }
 
-    /** Sends an order for one branch to the callback endpoint, and returns the response's body. */
-    public String order(String order, String transaction, String branch) {
-        String body = "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"%s\",\"branch\":\"%s\"}]}"
-                .formatted(transaction, branch);
-        return postJson("/concordat/" + order, body).body();
+    /** Executes an order for one branch, and returns the JSON of its result; empty if it has none. */
+    public String order(String action, String transaction, String branch) {
+        return orders().execute(action, List.of(new BranchCall(transaction, branch)), null).stream()
+                .map(Json.wire()::write)
+                .findFirst()
+                .orElse("");
+    }
+
+    public DirectOrders orders() {
+        return new DirectOrders(context);
     }
 
     private Http in(String transaction) {

@@ -67,11 +67,9 @@ public record ConcordatProperties(
      * How this service participates in global transactions.
      *
      * @param name Participant name, shared by all instances. Defaults to spring.application.name.
-     * @param url URL at which coordinators and other instances reach this instance. Defaults to the address that
+     * @param url URL at which other instances forward calls to this instance. Defaults to the address that
      *     reaches the coordinators, and the server's port.
      * @param instance Name of this instance. Random by default.
-     * @param token Bearer token that HTTP callbacks must carry.
-     * @param tokenFile File with the accepted callback tokens, one per line. Reloaded when it changes.
      * @param dataSource Bean name of the only DataSource that participates. By default, all that are not excluded do.
      * @param excludedDataSources Names of DataSource beans, or beans that hold a DataSource, that do not participate.
      *     Their writes are not atomic.
@@ -94,8 +92,6 @@ public record ConcordatProperties(
             @Nullable String name,
             @Nullable URI url,
             @Nullable String instance,
-            @Nullable String token,
-            @Nullable String tokenFile,
             @Nullable String dataSource,
             @DefaultValue Set<String> excludedDataSources,
             @DefaultValue("always") DatabaseInitializationMode initializeSchema,

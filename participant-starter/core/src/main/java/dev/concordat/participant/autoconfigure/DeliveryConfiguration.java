@@ -16,7 +16,6 @@ import dev.concordat.participant.internal.recovery.lifecycle.LeaseTerms;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.CoordinatorServiceProperties;
-import dev.concordat.participant.internal.spring.properties.DeliveryProperties;
 import dev.concordat.participant.internal.spring.properties.ShutdownProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.OwnAddress;
@@ -33,7 +32,6 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -44,7 +42,6 @@ import org.springframework.core.env.Environment;
 
 /** Configures the delivery of phase-two orders to this instance, and its lifecycle. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties(DeliveryProperties.class)
 class DeliveryConfiguration {
 
     private static final String LIFECYCLE = "concordatParticipantLifecycle";
@@ -56,7 +53,6 @@ class DeliveryConfiguration {
             ConcordatProperties properties,
             CoordinatorServiceProperties service,
             ObjectProvider<CoordinatorClient> client,
-            DeliveryProperties delivery,
             Identity identity,
             Environment environment) {
         return new LeaseTerms(
@@ -69,7 +65,7 @@ class DeliveryConfiguration {
                                 service.isSet()
                                         ? client.getObject().urls()
                                         : properties.coordinator().urls())),
-                delivery.delivery() == DeliveryProperties.Mode.AUTO ? identity.incarnation() : null,
+                identity.incarnation(),
                 properties.participant().leaseTtl());
     }
 
@@ -145,9 +141,7 @@ class DeliveryConfiguration {
                         registry),
                 terms::onApplicationStarted,
                 interval);
-        recovery.setListeners(
-                cluster -> lifecycle.ifRunning(orderDelivery -> orderDelivery.onOrderOverdue(cluster)),
-                cluster -> lifecycle.ifRunning(orderDelivery -> orderDelivery.onCallbackMissed(cluster)));
+        recovery.setOverdueListener(cluster -> lifecycle.ifRunning(delivery -> delivery.onOrderOverdue(cluster)));
         return lifecycle;
     }
 
@@ -193,13 +187,11 @@ class DeliveryConfiguration {
             ConfigurableApplicationContext context,
             DataSourceRegistry dataSources,
             CallerConnections connections,
-            ConcordatProperties properties,
-            ParticipantLifecycle lifecycle) {
+            ConcordatProperties properties) {
         Duration requestTimeout =
                 ShutdownProperties.requestTimeout(context.getEnvironment()).orElse(null);
         return new ConversationDrain(
                 dataSources, connections, properties.participant().drain(), requestTimeout, context::isClosed, left -> {
-                    lifecycle.ifRunning(OrderDelivery::beforeWebServerStops);
                     if (requestTimeout != null && context.isClosed()) {
                         WebServerShutdown.shorten(requestTimeout, left, context.getBeanFactory());
                     }

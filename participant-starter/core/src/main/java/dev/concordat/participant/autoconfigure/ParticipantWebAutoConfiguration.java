@@ -1,8 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.servlet.BranchContextFilter;
-import dev.concordat.participant.internal.adapter.servlet.CallbackServlet;
-import dev.concordat.participant.internal.adapter.servlet.CallbackStatusFilter;
 import dev.concordat.participant.internal.adapter.servlet.ConnectionDrainFilter;
 import dev.concordat.participant.internal.adapter.servlet.NoParticipantFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalFilter;
@@ -11,19 +9,15 @@ import dev.concordat.participant.internal.adapter.servlet.RequestOriginFilter;
 import dev.concordat.participant.internal.adapter.servlet.SnapshotVaryFilter;
 import dev.concordat.participant.internal.adapter.servlet.StatusCheckFilter;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
-import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
-import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.ForwardingProperties;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
 import dev.concordat.participant.internal.spring.settings.ClientBundle;
-import dev.concordat.participant.internal.spring.settings.TokenFile;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
-import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.protocol.internal.TlsSource;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -37,16 +31,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
-import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
-import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
-/** Auto-configures the filters and the callback servlet of a servlet application. */
+/** Auto-configures the filters of a servlet application. */
 @Import(IncomingCallsConfiguration.class)
 @AutoConfiguration(after = {ParticipantAutoConfiguration.class, ResourceAutoConfiguration.class})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
@@ -149,46 +141,5 @@ class ParticipantWebAutoConfiguration {
         registration.setOrder(order);
         registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.FORWARD, DispatcherType.ASYNC);
         return registration;
-    }
-
-    @Bean
-    @ConditionalOnBean(ParticipantLifecycle.class)
-    @ConditionalOnMissingBean(name = "concordatCallbackStatusFilter")
-    FilterRegistrationBean<CallbackStatusFilter> concordatCallbackStatusFilter(
-            ObjectProvider<ParticipantLifecycle> lifecycle) {
-        SingletonSupplier<ParticipantLifecycle> cachedLifecycle = SingletonSupplier.of(lifecycle::getObject);
-        FilterRegistrationBean<CallbackStatusFilter> registration =
-                new FilterRegistrationBean<>(new CallbackStatusFilter(
-                        status -> cachedLifecycle.obtain().ifRunning(delivery -> delivery.onCallbackReceived(status))));
-        registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
-        registration.setUrlPatterns(CallbackServlet.PATHS);
-        return registration;
-    }
-
-    @Bean
-    @ConditionalOnBean(PhaseTwo.class)
-    @ConditionalOnMissingBean(name = "concordatCallbacks")
-    ServletRegistrationBean<CallbackServlet> concordatCallbacks(
-            Identity identity,
-            ConcordatProperties properties,
-            Clusters clusters,
-            PhaseTwo phaseTwo,
-            ObjectProvider<ParticipantLifecycle> lifecycle) {
-        ConcordatProperties.Participant participant = properties.participant();
-        boolean unconfigured =
-                participant.token() == null && participant.tokenFile() == null && participant.url() == null;
-        SingletonSupplier<ParticipantLifecycle> cachedLifecycle = SingletonSupplier.of(lifecycle::getObject);
-        Callbacks callbacks = new Callbacks(
-                clusters,
-                TokenFile.acceptedTokens(
-                        properties.participant().token(),
-                        properties.participant().tokenFile()),
-                phaseTwo,
-                identity.incarnation());
-        return new ServletRegistrationBean<>(
-                new CallbackServlet(
-                        callbacks,
-                        () -> unconfigured && !cachedLifecycle.obtain().receivesCallbacks()),
-                CallbackServlet.PATHS.toArray(String[]::new));
     }
 }

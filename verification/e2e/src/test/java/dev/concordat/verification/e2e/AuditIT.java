@@ -86,7 +86,7 @@ class AuditIT {
 
     @Test
     void reportsUndeliveredDecisionAsInDoubt(Sample sample) {
-        Trap delivery = sample.bankB().catchRequest("/commit");
+        Trap delivery = sample.bankBPolls().catchOrders("commit");
         var transfer = sample.transferAsync("bank-a/74", "bank-b/74", "10.00", "undelivered-audit");
         delivery.awaitCaught();
         sample.stack().bankB().kill();

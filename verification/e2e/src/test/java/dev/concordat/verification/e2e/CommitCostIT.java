@@ -74,16 +74,15 @@ class CommitCostIT {
     @Test
     void nothingIsDeliveredBeforeTheDecision(Sample sample) {
         AnyTrap commit = sample.catchCommit(Trap.Point.REQUEST);
-        sample.bankB().forget();
         var transfer = sample.transferAsync("bank-a/62", "bank-b/62", "10.00", "undecided");
-        commit.awaitTransaction();
+        String transaction = commit.awaitTransaction();
 
-        assertThat(sample.bankB().seen()).noneMatch(request -> request.endsWith("/concordat/commit"));
+        assertThat(sample.bankBPolls().actions(transaction)).isEmpty();
 
         commit.release();
         assertThat(transfer.join().status()).isEqualTo(201);
         await().atMost(Sample.LIMIT)
-                .until(() -> sample.bankB().seen().stream().anyMatch(request -> request.endsWith("/concordat/commit")));
+                .until(() -> sample.bankBPolls().actions(transaction).contains("commit"));
         sample.assertSettled();
     }
 }

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -30,11 +31,30 @@ final class FaultProxy implements AutoCloseable {
     private final HttpServer server;
     private final Http http = new Http(Duration.ofSeconds(60), Duration.ofSeconds(1));
     private final URI target;
+    private final Interceptor interceptor;
     private final List<Trap> traps = new CopyOnWriteArrayList<>();
     private final List<String> seen = new CopyOnWriteArrayList<>();
 
+    /** A response for the caller. */
+    record Reply(int status, Map<String, List<String>> headers, String body) {}
+
+    /** Sends one request to the target. */
+    interface Forwarding {
+        Reply send() throws IOException, InterruptedException;
+    }
+
+    /** Produces the reply to a request, usually by forwarding it. */
+    interface Interceptor {
+        Reply exchange(String path, String body, Forwarding forwarding) throws IOException, InterruptedException;
+    }
+
     FaultProxy(int port, URI target) throws IOException {
+        this(port, target, (path, body, forwarding) -> forwarding.send());
+    }
+
+    FaultProxy(int port, URI target, Interceptor interceptor) throws IOException {
         this.target = target;
+        this.interceptor = interceptor;
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 64);
         server.createContext("/", this::handle);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -54,13 +74,9 @@ final class FaultProxy implements AutoCloseable {
         return set(new Trap(pathEnd, Trap.Point.RESPONSE));
     }
 
-    /** Returns the method and path of each request since the last {@link #forget}. */
+    /** Returns the method and path of each request. */
     List<String> seen() {
         return List.copyOf(seen);
-    }
-
-    void forget() {
-        seen.clear();
     }
 
     /** Removes all traps and releases the exchanges that they hold. */
@@ -91,16 +107,13 @@ final class FaultProxy implements AutoCloseable {
             if (trap.isPresent() && !trap.get().pass(Trap.Point.REQUEST)) {
                 return;
             }
-            HttpResponse<byte[]> response = forward(exchange, body);
+            HttpRequest.Builder request = toTarget(exchange, body);
+            Reply reply = interceptor.exchange(
+                    exchange.getRequestURI().getPath(), new String(body, StandardCharsets.UTF_8), () -> send(request));
             if (trap.isPresent() && !trap.get().pass(Trap.Point.RESPONSE)) {
                 return;
             }
-            response.headers().map().forEach((name, values) -> copy(exchange, name, values));
-            boolean empty = response.body().length == 0;
-            exchange.sendResponseHeaders(response.statusCode(), empty ? -1 : response.body().length);
-            if (!empty) {
-                exchange.getResponseBody().write(response.body());
-            }
+            respond(exchange, reply);
         } catch (IOException e) {
             // The target process is down. The caller sees a broken connection, as it would without a proxy.
         } catch (InterruptedException e) {
@@ -108,7 +121,7 @@ final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private HttpResponse<byte[]> forward(HttpExchange exchange, byte[] body) throws IOException, InterruptedException {
+    private HttpRequest.Builder toTarget(HttpExchange exchange, byte[] body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(target.resolve(exchange.getRequestURI()))
                 .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
         for (Map.Entry<String, List<String>> header :
@@ -117,7 +130,21 @@ final class FaultProxy implements AutoCloseable {
                 header.getValue().forEach(value -> request.header(header.getKey(), value));
             }
         }
-        return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+        return request;
+    }
+
+    private Reply send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        return new Reply(response.statusCode(), response.headers().map(), response.body());
+    }
+
+    private static void respond(HttpExchange exchange, Reply reply) throws IOException {
+        reply.headers().forEach((name, values) -> copy(exchange, name, values));
+        byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(reply.status(), body.length == 0 ? -1 : body.length);
+        if (body.length > 0) {
+            exchange.getResponseBody().write(body);
+        }
     }
 
     private static void copy(HttpExchange exchange, String name, List<String> values) {

@@ -1,5 +1,6 @@
 package dev.concordat.verification.e2e;
 
+import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -45,18 +46,9 @@ final class RawInitiator {
                 {"branches":[{"branch":"1","participant":"bank-a"},{"branch":"2","participant":"bank-b"}]}""");
     }
 
-    /** Sends bank-a the callback that a coordinator would send for branch 1. */
-    JsonClient.Response callBankA(String order) {
-        return sample.http()
-                .post(
-                        sample.stack().bankA().url().resolve("/concordat/" + order),
-                        "{\"coordinator\":\"%s\",\"branches\":[{\"transaction\":\"%s\",\"branch\":\"1\"}]}"
-                                .formatted(Sample.CLUSTER, transaction));
-    }
-
-    /** Returns the only result in a callback response. */
-    static String result(JsonClient.Response response) {
-        return response.json().path("results").path(0).path("result").asString("");
+    /** Gives bank-b the order that a coordinator would send for branch 2, and returns its result. */
+    String orderBankB(String action) {
+        return sample.bankBPolls().order(action, new BranchCall(transaction, "2"));
     }
 
     private JsonClient.Response book(URI bank, String branch, int account, String amount) {

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The running sample application, with one proxy in front of bank-b and one between the transfer service and each
- * coordinator.
+ * The running sample application, with one proxy in front of bank-b and two in front of each coordinator: for the
+ * transfer service and for bank-b.
  */
 final class Sample implements AutoCloseable {
 
@@ -44,30 +44,30 @@ final class Sample implements AutoCloseable {
     private final Stack stack;
     private final FaultProxy bankB;
     private final List<FaultProxy> coordinators = new ArrayList<>();
+    private final List<FaultProxy> coordinatorsOfBankB = new ArrayList<>();
+    private final PollInterceptor bankBPolls = new PollInterceptor();
 
-    private Sample(Stack stack, int bankBProxyPort, List<Integer> coordinatorProxyPorts) throws IOException {
+    private Sample(Stack stack, int bankBProxyPort, List<Integer> coordinatorProxyPorts, List<Integer> pollProxyPorts)
+            throws IOException {
         this.stack = stack;
         this.bankB = new FaultProxy(bankBProxyPort, stack.bankB().url());
         for (int i = 0; i < coordinatorProxyPorts.size(); i++) {
-            coordinators.add(new FaultProxy(
-                    coordinatorProxyPorts.get(i), stack.coordinators().get(i).url()));
+            URI coordinator = stack.coordinators().get(i).url();
+            coordinators.add(new FaultProxy(coordinatorProxyPorts.get(i), coordinator));
+            coordinatorsOfBankB.add(new FaultProxy(pollProxyPorts.get(i), coordinator, bankBPolls));
         }
     }
 
     static Sample start() {
         int bankB = Ports.free();
         List<Integer> coordinators = List.of(Ports.free(), Ports.free(), Ports.free());
-        String urls =
-                coordinators.stream().map(port -> "http://127.0.0.1:" + port).collect(Collectors.joining(","));
+        List<Integer> polls = List.of(Ports.free(), Ports.free(), Ports.free());
         Map<String, List<String>> extra = Map.of(
-                // bank-b receives callbacks through the proxy; the other services poll.
                 "bank-b",
-                List.of(
-                        "--concordat.participant.delivery=callback",
-                        "--concordat.participant.url=http://127.0.0.1:" + bankB),
+                List.of(coordinatorUrls(polls)),
                 "transfer",
                 List.of(
-                        "--concordat.coordinator.urls=" + urls,
+                        coordinatorUrls(coordinators),
                         // Tests count requests and hold them for longer than the default hedging delay.
                         "--concordat.coordinator.hedge-after=1m",
                         "--transfer.banks.bank-b=http://127.0.0.1:" + bankB,
@@ -76,7 +76,7 @@ final class Sample implements AutoCloseable {
         StackPlan plan = new StackPlan(repository, Path.of("target/e2e-logs"), StackPorts.free(3), extra);
         Stack stack = Stack.prepare(plan);
         try {
-            Sample sample = new Sample(stack, bankB, coordinators);
+            Sample sample = new Sample(stack, bankB, coordinators, polls);
             stack.startCoordinators();
             stack.startServices();
             sample.warmUp();
@@ -88,6 +88,12 @@ final class Sample implements AutoCloseable {
             stack.close();
             throw e;
         }
+    }
+
+    private static String coordinatorUrls(List<Integer> ports) {
+        return ports.stream()
+                .map(port -> "http://127.0.0.1:" + port)
+                .collect(Collectors.joining(",", "--concordat.coordinator.urls=", ""));
     }
 
     /** The first transfer loads classes in six processes, which can take longer than its timeout on a busy machine. */
@@ -111,9 +117,13 @@ final class Sample implements AutoCloseable {
         return stack.ledgers();
     }
 
-    /** Returns the proxy through which the coordinators and the transfer service reach bank-b. */
+    /** Returns the proxy through which the transfer service reaches bank-b. */
     FaultProxy bankB() {
         return bankB;
+    }
+
+    PollInterceptor bankBPolls() {
+        return bankBPolls;
     }
 
     /** Sets the same trap in front of every coordinator, to catch the transfer service's first commit request. */
@@ -172,6 +182,7 @@ final class Sample implements AutoCloseable {
     /** Restarts dead processes and waits until they are ready. */
     void restartKilled() {
         bankB.clear();
+        bankBPolls.clear();
         coordinators.forEach(FaultProxy::clear);
         List<JavaProcess> dead =
                 stack.processes().stream().filter(process -> !process.isAlive()).toList();
@@ -207,6 +218,8 @@ final class Sample implements AutoCloseable {
     @Override
     public void close() {
         bankB.close();
+        bankBPolls.clear();
+        coordinatorsOfBankB.forEach(FaultProxy::close);
         coordinators.forEach(FaultProxy::close);
         stack.close();
     }

@@ -65,21 +65,16 @@ class RepeatingProxyIT {
     }
 
     @Test
-    void holderOnMariaDbReportsItsReceiptsInACallback() throws Exception {
+    void holderOnMariaDbReportsItsReceiptsWithItsVote() throws Exception {
         assumeTrue(Nginx.isInstalled(), "nginx is not installed");
         try (CounterServices services = CounterServices.of(RelayApplication.class)) {
             Database database = MySqlDriver.MARIADB.of(MySqlServer.shared().createDatabase());
             SharedServers.execute(database, Counter.SCHEMA);
             CounterDatabase counter = new CounterDatabase(database);
-            CounterDatabase relays = CounterDatabase.create("callback_relay");
+            CounterDatabase relays = CounterDatabase.create("receipts_relay");
             URI url = freeUrl();
             JavaProcess holder = services.start(
-                    counter,
-                    url,
-                    Map.of(
-                            "server.address", "127.0.0.1",
-                            "server.port", String.valueOf(url.getPort()),
-                            "concordat.participant.delivery", "callback"));
+                    counter, url, Map.of("server.address", "127.0.0.1", "server.port", String.valueOf(url.getPort())));
             JavaProcess failing = start(services, relays, true, 0);
             JavaProcess working = start(services, relays, false, 0);
             Stream.of(holder, failing, working).forEach(ServiceProcess::awaitReady);

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import dev.concordat.verification.bookshop.BranchStoreClient;
 import dev.concordat.verification.bookshop.Checkout;
 import dev.concordat.verification.bookshop.Sales;
@@ -15,16 +20,22 @@ import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,9 +74,7 @@ class MutualTlsIT {
         await().atMost(LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> status("ops", "/actuator/health/readiness") == 200);
-        // One service receives callbacks and the other one polls, so that both run over mutual TLS.
-        branch = new Shops(
-                "mtlsbranch", sharedServers, service("mtlsbranch", "concordat.participant.delivery=callback"));
+        branch = new Shops("mtlsbranch", sharedServers, service("mtlsbranch"));
         shop = new Shops("mtlsshop", sharedServers, service("mtlsshop", "bookshop.branch=" + branch.url()));
     }
 
@@ -166,6 +175,59 @@ class MutualTlsIT {
         assertThat(send(AUTHORITY.issue("ops").sslContext(AUTHORITY), "/v1/transactions?status=committed")
                         .body())
                 .contains("\"participant\":\"mtlsbranch\"");
+    }
+
+    @Test
+    void nodePresentsItsCertificateInACallback() throws Exception {
+        String transaction = new TransactionIds(InstantSource.system()).next().value();
+        CompletableFuture<String> callback = new CompletableFuture<>();
+        HttpsServer participant = serverForCertifiedClients();
+        participant.createContext("/", exchange -> {
+            try (exchange) {
+                callback.complete(((HttpsExchange) exchange)
+                                .getSSLSession()
+                                .getPeerPrincipal()
+                                .getName() + " " + exchange.getRequestURI().getPath());
+                byte[] results = "{\"results\":[{\"transaction\":\"%s\",\"branch\":\"1\",\"result\":\"done\"}]}"
+                        .formatted(transaction)
+                        .getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().set("Content-Type", "application/json");
+                exchange.sendResponseHeaders(200, results.length);
+                exchange.getResponseBody().write(results);
+            }
+        });
+        participant.start();
+        Http http = new Http(LIMIT, AUTHORITY.issue("mtlsplain").sslContext(AUTHORITY));
+        try (HttpClient connections = http.client()) {
+            HttpResponse<String> decision = http.sendJson(
+                    "POST", node.url().resolve("/v1/transactions/" + transaction + "/commit"), """
+                    {"branches":[{"branch":"1","participant":"mtlsplain","vote":"prepared",
+                                  "callback":"https://127.0.0.1:%d/orders"}]}""".formatted(
+                                    participant.getAddress().getPort()));
+
+            assertThat(decision.statusCode()).as(decision.body()).isEqualTo(200);
+            assertThat(callback).succeedsWithin(LIMIT).isEqualTo("CN=n1 /orders/commit");
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(http.get(node.url().resolve("/v1/transactions/" + transaction))
+                                    .body())
+                            .contains("\"status\":\"committed\""));
+        } finally {
+            participant.stop(0);
+        }
+    }
+
+    private static HttpsServer serverForCertifiedClients() throws IOException {
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(
+                new HttpsConfigurator(AUTHORITY.issue("mtlsplain").sslContext(AUTHORITY)) {
+                    @Override
+                    public void configure(HttpsParameters parameters) {
+                        SSLParameters required = getSSLContext().getDefaultSSLParameters();
+                        required.setNeedClientAuth(true);
+                        parameters.setSSLParameters(required);
+                    }
+                });
+        return server;
     }
 
     @Test

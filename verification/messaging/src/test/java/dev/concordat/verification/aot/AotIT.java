@@ -113,7 +113,7 @@ class AotIT {
     @ValueSource(
             strings = {
                 "coordinator.urls[0]=${FIRST} coordinator.urls[1]=${SECOND} participant.url=${POD} cluster-id=${ID}"
-                        + " participant.token-file=missing coordinator.clusters.b.urls=${OTHERS}"
+                        + " coordinator.clusters.b.urls=${OTHERS}"
                         + " coordinator.clusters.b.weight=2",
                 "coordinator.service=concordat coordinator.discover-clusters=true discovery.type=etcd"
                         + " discovery.endpoints=${ETCD} coordinator.ssl-bundle=missing",

@@ -33,7 +33,6 @@ public final class ClusterRecovery {
     private final Map<String, Lane> lanes = new HashMap<>();
     private final Duration grace;
     private Consumer<Cluster> onLate = cluster -> {};
-    private Consumer<Cluster> onFinished = cluster -> {};
     private volatile Map<String, Long> unconfigured = Map.of();
 
     private record Lane(InDoubtResolver resolver, AtomicBoolean busy) {}
@@ -48,13 +47,12 @@ public final class ClusterRecovery {
         this.clusters = clusters;
         this.resource = resource;
         this.grace = grace;
-        this.factory = cluster -> new InDoubtResolver(participant, resource, cluster, phaseTwo, grace);
+        this.factory = cluster -> new InDoubtResolver(participant, cluster, phaseTwo, grace);
     }
 
-    /** Sets the listeners of {@link InDoubtResolver#run(List, Runnable, Runnable)}, before the first round. */
-    public void setListeners(Consumer<Cluster> late, Consumer<Cluster> finished) {
-        onLate = late;
-        onFinished = finished;
+    /** Sets the listener for a branch whose order is overdue, before the first round. */
+    public void setOverdueListener(Consumer<Cluster> listener) {
+        onLate = listener;
     }
 
     /** Runs one round. With several clusters, each gets its own thread, so that an unreachable one delays no other. */
@@ -79,7 +77,7 @@ public final class ClusterRecovery {
 
     private void run(Cluster cluster, Lane lane, List<RecoveryPlan.WaitingBranch> inDoubt) {
         try {
-            lane.resolver().run(inDoubt, () -> onLate.accept(cluster), () -> onFinished.accept(cluster));
+            lane.resolver().run(inDoubt, () -> onLate.accept(cluster));
         } finally {
             lane.busy().set(false);
         }

@@ -20,14 +20,13 @@ import org.slf4j.LoggerFactory;
  * Queries one cluster about its in-doubt branches and executes the decisions that it returns. Without a response it
  * takes no action, however long that takes (R8). Not thread-safe: one thread runs it.
  */
-public final class InDoubtResolver {
+final class InDoubtResolver {
 
     private static final Logger LOG = LoggerFactory.getLogger(InDoubtResolver.class);
     private static final Duration LATE_THRESHOLD = Duration.ofMillis(250);
     private static final Duration INQUIRY_TIMEOUT = Duration.ofSeconds(5);
 
     private final ParticipantName participant;
-    private final ResourceRouter resource;
     private final Cluster cluster;
     private final PhaseTwo phaseTwo;
     private final RecoveryPlan.Limits limits;
@@ -38,18 +37,11 @@ public final class InDoubtResolver {
      * Creates a resolver for branches that have waited at least {@code grace}. Younger ones are expected to receive
      * their order.
      */
-    public InDoubtResolver(
-            ParticipantName participant, ResourceRouter resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
+    InDoubtResolver(ParticipantName participant, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
         this.participant = participant;
-        this.resource = resource;
         this.cluster = cluster;
         this.phaseTwo = phaseTwo;
         this.limits = new RecoveryPlan.Limits(grace, Limits.MAX_INQUIRIES);
-    }
-
-    /** Runs one round over all in-doubt branches. */
-    public void run() {
-        run(listInDoubt(resource), () -> {}, () -> {});
     }
 
     static List<RecoveryPlan.WaitingBranch> listInDoubt(ResourceRouter resource) {
@@ -62,9 +54,8 @@ public final class InDoubtResolver {
      * Runs one round over this cluster's branches among those found.
      *
      * @param onLate runs if a branch has waited longer than most orders take
-     * @param onFinished runs when a branch was finished by inquiry, because its order had not arrived
      */
-    void run(List<RecoveryPlan.WaitingBranch> inDoubt, Runnable onLate, Runnable onFinished) {
+    void run(List<RecoveryPlan.WaitingBranch> inDoubt, Runnable onLate) {
         if (!cluster.isConfirmed()) {
             return;
         }
@@ -83,16 +74,16 @@ public final class InDoubtResolver {
                 limits);
         Step step = plan.start();
         while (!(step instanceof Step.Done)) {
-            step = next(plan, step, onFinished);
+            step = next(plan, step);
         }
     }
 
-    private Step next(RecoveryPlan plan, Step step, Runnable onFinished) {
+    private Step next(RecoveryPlan plan, Step step) {
         if (step instanceof Step.Inquire inquiry) {
             return inquire(plan, inquiry);
         }
         if (step instanceof Step.Execute execution) {
-            return execute(plan, execution, onFinished);
+            return execute(plan, execution);
         }
         throw new IllegalStateException("no such step: " + step);
     }
@@ -108,10 +99,9 @@ public final class InDoubtResolver {
         return plan.onResponse(response.get().outcomes());
     }
 
-    private Step execute(RecoveryPlan plan, Step.Execute execution, Runnable onFinished) {
+    private Step execute(RecoveryPlan plan, Step.Execute execution) {
         LOG.info("Finishing branches in doubt, order={}, branches={}", execution.order(), execution.branches());
         phaseTwo.execute(execution.order(), execution.branches());
-        onFinished.run();
         return plan.onExecuted();
     }
 }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this instance with the coordinators and renews its lease. Coordinators that do not support polling get the older form,
- * with a callback URL only. A problem is logged when it appears, not at each renewal. Thread-safe.
+ * Registers this instance with the coordinators and renews its lease. A problem is logged when it appears, not at each
+ * renewal. Thread-safe.
  */
 public final class Lease {
 
@@ -29,9 +29,6 @@ public final class Lease {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     static final Duration MIN_RENEWAL_INTERVAL = Duration.ofMillis(100);
-
-    private static final String NO_DELIVERY_MESSAGE =
-            "the coordinators do not support polling (feature level 5), and this application has no web server for callbacks. Its branches are finished by inquiry, seconds late. Upgrade all coordinators";
 
     private final CoordinatorClient coordinators;
     private final ClusterContact contact;
@@ -47,7 +44,7 @@ public final class Lease {
     private boolean registered;
     private boolean attempted;
     private long lastAttemptAt;
-    private volatile Status status = new Status(Kind.UNREACHABLE, null, null);
+    private volatile Status status = new Status(Kind.UNREACHABLE, null);
 
     /** Supplies this instance's registration request, which changes while the application starts. */
     public interface Terms {
@@ -55,25 +52,18 @@ public final class Lease {
         /** Returns the request; null if there is nothing to register. */
         @Nullable
         LeaseRequest request();
-
-        /** Whether a request without a URL may still get one, because the web server has not started. */
-        default boolean mayGetUrl() {
-            return false;
-        }
     }
 
     /**
      * The result of the last renewal.
      *
-     * @param url the callback URL that was sent
      * @param problem null if the instance is registered, or has not tried yet
      */
-    public record Status(
-            Kind kind, @Nullable String url, @Nullable String problem) {
+    public record Status(Kind kind, @Nullable String problem) {
 
         /** Whether the coordinators deliver to this instance. */
         public boolean isRegistered() {
-            return kind == Kind.POLLING || kind == Kind.CALLBACKS;
+            return kind == Kind.REGISTERED;
         }
     }
 
@@ -144,23 +134,8 @@ public final class Lease {
             return;
         }
         LeaseReply reply = send(request);
-        String url = request.url();
-        if (reply.kind() == Kind.UNSUPPORTED
-                && url != null
-                && (request.channel() != null || request.databases() != null)) {
-            reply = send(new LeaseRequest(url, request.ttl()));
-        }
         attempted = true;
         lastAttemptAt = nanoClock.getAsLong();
-        if (reply.kind() == Kind.UNSUPPORTED && url == null) {
-            // The coordinators are reachable and respond to inquiries, so branches may begin.
-            contact.onRegistered(Duration.ZERO);
-            update(new Status(
-                    terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED,
-                    null,
-                    terms.mayGetUrl() ? null : NO_DELIVERY_MESSAGE));
-            return;
-        }
         if (reply.expiresAt() != null && request.ttl() != null) {
             contact.onClusterTime(reply.expiresAt().minus(request.ttl()));
         }
@@ -176,7 +151,7 @@ public final class Lease {
         } else {
             contact.onUnreachable();
         }
-        update(new Status(reply.kind(), url, reply.problem()));
+        update(new Status(reply.kind(), reply.problem()), request.url());
     }
 
     /** Returns the first failure, or else the reply for the last name. */
@@ -196,19 +171,18 @@ public final class Lease {
         }
     }
 
-    private void update(Status current) {
+    private void update(Status current, @Nullable String url) {
         // A rejected renewal means that the coordinators do not accept this instance; an outage leaves its lease in
         // place.
         registered = current.isRegistered() || (registered && current.kind() == Kind.UNREACHABLE);
         Status previous = status;
         status = current;
-        if (current.isRegistered() && current.kind() != previous.kind()) {
+        if (current.isRegistered() && !previous.isRegistered()) {
             LOG.info(
-                    "Registered with the coordinators, participant={}, instance={}, delivery={}, url={}, cluster={}",
+                    "Registered with the coordinators, participant={}, instance={}, url={}, cluster={}",
                     participant,
                     names.get(0),
-                    current.kind() == Kind.POLLING ? "polling" : "callbacks",
-                    current.url(),
+                    url,
                     cluster);
         } else if (current.problem() != null && (previous.problem() == null || current.kind() != previous.kind())) {
             LOG.warn(

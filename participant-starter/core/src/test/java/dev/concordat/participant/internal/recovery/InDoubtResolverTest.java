@@ -38,7 +38,6 @@ class InDoubtResolverTest {
     private final PhaseTwo phaseTwo = new PhaseTwo(resource.router(), 1, Duration.ofSeconds(20));
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
-            resource.router(),
             TestDefaults.clusters(TestClients.of(TestClients.settings(
                             List.of(URI.create(coordinator.url())),
                             null,
@@ -91,7 +90,7 @@ class InDoubtResolverTest {
         resource.addBranch("3", TIMEOUT);
         givenOutcomes("1", "commit", "2", "abort", "3", "pending");
 
-        resolver.run();
+        runRound();
 
         assertThat(resource.done).containsExactlyInAnyOrder("COMMIT 1", "ABORT 2");
     }
@@ -100,7 +99,7 @@ class InDoubtResolverTest {
     void sendsNoInquiryWithinTheGracePeriod() {
         resource.addBranch("1", GRACE.minusSeconds(1));
 
-        resolver.run();
+        runRound();
 
         assertThat(coordinator.requests()).isEmpty();
     }
@@ -110,7 +109,7 @@ class InDoubtResolverTest {
         resource.addBranch("1", GRACE);
         resource.addBranch("2", TIMEOUT.plusSeconds(1));
 
-        resolver.run();
+        runRound();
 
         assertThat(coordinator.requests()).singleElement().satisfies(request -> assertThat(request.body())
                 .contains("\"participant\":\"bank\"")
@@ -123,7 +122,7 @@ class InDoubtResolverTest {
         resource.addBranch("1", TIMEOUT);
         coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
 
-        resolver.run();
+        runRound();
 
         assertThat(coordinator.requests()).isNotEmpty();
         assertThat(resource.done).isEmpty();
@@ -131,8 +130,12 @@ class InDoubtResolverTest {
 
     @Test
     void sendsNoInquiryIfNothingIsInDoubt() {
-        resolver.run();
+        runRound();
 
         assertThat(coordinator.requests()).isEmpty();
+    }
+
+    private void runRound() {
+        resolver.run(InDoubtResolver.listInDoubt(resource.router()), () -> {});
     }
 }

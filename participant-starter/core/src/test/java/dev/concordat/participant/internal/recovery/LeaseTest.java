@@ -6,7 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.concordat.participant.internal.coordinator.client.LeaseReply;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
@@ -36,7 +35,7 @@ class LeaseTest {
     private final ClusterContact contact =
             new ClusterContact(Duration.ofNanos(1), () -> {}, System::nanoTime, InstantSource.system());
     private final AtomicLong nanos = new AtomicLong();
-    private volatile LeaseRequest request = new LeaseRequest("http://localhost:1", null);
+    private final LeaseRequest request = new LeaseRequest("http://localhost:1", null, "i-1", List.of());
     private final Lease lease = leaseOf(List.of("i-1"));
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(Lease.class);
@@ -94,35 +93,6 @@ class LeaseTest {
         assertThat(count("Registered with the coordinators")).isOne();
     }
 
-    private static Response withoutPolling(StubCoordinator.Request sent) {
-        return sent.body().contains("channel")
-                ? new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}")
-                : new Response(200, "{}");
-    }
-
-    @Test
-    void fallsBackToCallbacksUntilTheCoordinatorsSupportPolling() {
-        request = new LeaseRequest("http://localhost:1", null, "i-1", List.of());
-        coordinator.respondWith(LeaseTest::withoutPolling);
-        lease.renew();
-        assertThat(lease.status().kind()).isEqualTo(LeaseReply.Kind.CALLBACKS);
-
-        coordinator.respondWith(sent -> new Response(200, "{\"channel\":\"i-1\"}"));
-        lease.renew();
-        assertThat(lease.status().kind()).isEqualTo(LeaseReply.Kind.POLLING);
-    }
-
-    @Test
-    void aJobWithOldCoordinatorsReportsTheProblemAndStillBeginsBranches() {
-        request = new LeaseRequest(null, null, "i-1", null);
-        coordinator.respondWith(LeaseTest::withoutPolling);
-
-        lease.renew();
-
-        assertThat(lease.status().problem()).contains("no web server", "Upgrade all coordinators");
-        assertThat(contact.refusal()).isNull();
-    }
-
     @Test
     void aRegisteredInstanceLeavesWhenItsDatabasesConflict() {
         lease.renew();
@@ -138,7 +108,7 @@ class LeaseTest {
         coordinator.respondWith(sent ->
                 new Response(409, "{\"type\":\"urn:concordat:problem:database-conflict\",\"detail\":\"a and b\"}"));
         lease.renew();
-        coordinator.respondWith(sent -> new Response(400, "{\"type\":\"urn:concordat:problem:url-not-allowed\"}"));
+        coordinator.respondWith(sent -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         assertThat(contact.refusal()).contains("database-conflict", "a and b");
 

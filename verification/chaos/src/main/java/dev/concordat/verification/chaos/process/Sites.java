@@ -111,7 +111,6 @@ public final class Sites {
         return List.of(
                 "--concordat.single-transaction=" + !earlyPrepare,
                 "--concordat.coordinator.token=" + TOKEN,
-                "--concordat.participant.token=" + PARTICIPANT_TOKEN,
                 "--concordat.propagation.hosts=" + callableAddresses().collect(Collectors.joining(",")));
     }
 

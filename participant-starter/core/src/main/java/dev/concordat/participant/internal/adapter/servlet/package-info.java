@@ -1,6 +1,5 @@
 /**
- * HTTP server support: reads the transaction header, adds the branch list to the response, and serves the coordinators'
- * callbacks.
+ * HTTP server support: reads the transaction header, and adds the branch list to the response.
  */
 @NullMarked
 package dev.concordat.participant.internal.adapter.servlet;

@@ -55,7 +55,7 @@ public final class LeaseClient {
         return new LeaseReply(
                 null,
                 parse(body.path("closedFor"), Duration::parse).orElse(Duration.ZERO),
-                body.hasNonNull("channel") ? LeaseReply.Kind.POLLING : LeaseReply.Kind.CALLBACKS,
+                LeaseReply.Kind.REGISTERED,
                 parse(body.path("expiresAt"), Instant::parse).orElse(null));
     }
 
@@ -63,13 +63,7 @@ public final class LeaseClient {
         String slug = ProblemType.slugOf(problem.type());
         String text = problem.status() + " " + slug + ": " + problem.detail();
         return switch (slug) {
-            case "invalid-request" -> LeaseReply.failed(text, LeaseReply.Kind.UNSUPPORTED);
             case "database-conflict" -> LeaseReply.failed(text, LeaseReply.Kind.CONFLICT);
-            case "url-not-allowed" ->
-                LeaseReply.failed(
-                        text
-                                + " The URL comes from concordat.participant.url, or else from the server's address and port.",
-                        LeaseReply.Kind.REFUSED);
             case "unauthenticated", "forbidden" ->
                 LeaseReply.failed(
                         text + " Set concordat.coordinator.token to the token of this participant.",

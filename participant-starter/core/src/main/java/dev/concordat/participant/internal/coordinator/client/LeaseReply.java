@@ -20,11 +20,7 @@ public record LeaseReply(
     /** How the coordinators handled the request. */
     public enum Kind {
         /** Registered; the instance polls for its orders. */
-        POLLING,
-        /** Registered; the instance receives callbacks. */
-        CALLBACKS,
-        /** Rejected as invalid, which is how older coordinators respond to a channel or to databases. */
-        UNSUPPORTED,
+        REGISTERED,
         /** Rejected because running instances of this participant use other databases. */
         CONFLICT,
         /** The token or the cluster id is wrong, so the instance cannot learn outcomes by inquiry either. */

@@ -22,7 +22,7 @@ public final class ParticipantDirectory {
      * A running instance.
      *
      * @param url empty if it has no web server
-     * @param channel its poll channel, which differs for each process; empty if it receives callbacks
+     * @param channel its poll channel, which differs for each process
      * @param expiresAt the end of its lease, which changes with each renewal
      */
     public record Registration(String instance, String url, String channel, String expiresAt) {

@@ -16,8 +16,11 @@ import java.util.Map;
  */
 final class ResponseReader {
 
+    /** Several times the size of a coordinator's largest response, the outcomes of 1,000 branches. */
+    static final int MAX_BODY_BYTES = 1 << 20;
+
     /** Limits the whole message, with its headers and chunk sizes. */
-    private static final int MAX_MESSAGE_BYTES = 2 * BoundedBody.MAX_BYTES;
+    private static final int MAX_MESSAGE_BYTES = 2 * MAX_BODY_BYTES;
 
     private byte[] buffer = new byte[1_024];
     private int received;
@@ -126,7 +129,7 @@ final class ResponseReader {
     }
 
     private void copy(int count, ByteArrayOutputStream body) throws IOException {
-        if (count > BoundedBody.MAX_BYTES - body.size()) {
+        if (count > MAX_BODY_BYTES - body.size()) {
             throw tooLong();
         }
         require(count);
@@ -163,6 +166,6 @@ final class ResponseReader {
     }
 
     private static IOException tooLong() {
-        return new ProtocolException("the response is longer than " + BoundedBody.MAX_BYTES + " bytes");
+        return new ProtocolException("the response is longer than " + MAX_BODY_BYTES + " bytes");
     }
 }

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
-import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
@@ -133,14 +132,13 @@ public final class JdbcHolderLocator implements HolderLocator {
                 .orElseGet(() -> new Holder(sessionMark, null));
     }
 
-    /** Returns the application's base URL, without the callback path. */
+    /** Returns the application's base URL from a registered URL. */
     private static @Nullable URI baseUrl(String url) {
         if (url.isEmpty()) {
             return null;
         }
         try {
-            return URI.create(
-                    url.endsWith(Callbacks.PATH) ? url.substring(0, url.length() - Callbacks.PATH.length()) : url);
+            return URI.create(url.endsWith(URL_SUFFIX) ? url.substring(0, url.length() - URL_SUFFIX.length()) : url);
         } catch (IllegalArgumentException e) {
             LOG.warn("The registered URL of another instance is malformed, url={}", url);
             return null;

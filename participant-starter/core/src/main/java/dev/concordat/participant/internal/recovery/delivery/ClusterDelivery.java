@@ -1,15 +1,12 @@
 package dev.concordat.participant.internal.recovery.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.coordinator.client.CallbackProbe;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.coordinator.client.LeaseReply.Kind;
-import dev.concordat.participant.internal.coordinator.client.ParticipantBacklog;
 import dev.concordat.participant.internal.coordinator.client.PollClient;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
-import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.recovery.delivery.OrderDelivery.Settings;
 import dev.concordat.participant.internal.recovery.delivery.OrderDelivery.Status;
@@ -22,24 +19,21 @@ import dev.concordat.protocol.PollOrder;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Manages the delivery of one cluster's phase-two orders to this instance. It renews the lease, polls for orders or monitors the
- * callbacks, and waits for prepared branches at shutdown. Each object serves one start and one stop. Thread-safe.
+ * Manages the delivery of one cluster's phase-two orders to this instance. It renews the lease, polls for orders, and
+ * waits for prepared branches at shutdown. Each object serves one start and one stop. Thread-safe.
  */
 final class ClusterDelivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderDelivery.class);
     private static final Duration BUDGET = Duration.ofSeconds(1);
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CONFLICT_RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** Shorter than the half second for which a voting round waits for an instance without a lease. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
@@ -49,13 +43,12 @@ final class ClusterDelivery {
     private final @Nullable SnapshotOrders snapshots;
     private final OrderExecutor executor;
     private final OrderPoller poller;
-    private final CallbackMonitor monitor;
     private final ShutdownDrain drain;
-    private final BackgroundWork work = new BackgroundWork(3);
+    private final BackgroundWork work = new BackgroundWork(2);
     private final CountDownLatch firstRenewal = new CountDownLatch(1);
 
-    /** The kind of the last successful registration. A failed renewal ends neither the lease nor the polls. */
-    private volatile @Nullable Kind registrationKind;
+    /** Whether a registration has succeeded. A renewal that fails later does not end the polls. */
+    private volatile boolean polling;
 
     private volatile boolean drainTimedOut;
     private boolean stopped;
@@ -75,18 +68,11 @@ final class ClusterDelivery {
         this.executor = new OrderExecutor(phaseTwo, cluster.asOwner(true), settings.channel(), observations);
         PollClient polls = coordinators.polls();
         if (snapshots != null) {
-
             polls.consentToSnapshots();
         }
         this.poller =
                 new OrderPoller(polls, settings.participant(), settings.channel(), order -> execute(order, cluster));
         polls.onNewLeader(poller::reconnect);
-        Supplier<Optional<ParticipantBacklog>> backlog =
-                () -> coordinators.participants().backlog(settings.participant(), BUDGET);
-        SingletonSupplier<CallbackProbe> probe = SingletonSupplier.of(CallbackProbe::new);
-        this.monitor = new CallbackMonitor(
-                () -> backlog.get().filter(reported -> reported.branches() > 0).isPresent(),
-                url -> probe.obtain().post(url, cluster.id()));
         this.drain = new ShutdownDrain(
                 () -> resource.inDoubt().stream()
                         .map(found -> found.branch())
@@ -94,8 +80,7 @@ final class ClusterDelivery {
                         // A step holds no locks, and may stay open for days.
                         .filter(key -> !StepIds.isStep(key.branch()))
                         .toList(),
-                backlog,
-                new InDoubtResolver(settings.participant(), resource, cluster, phaseTwo, Duration.ZERO)::run,
+                () -> coordinators.participants().backlog(settings.participant(), BUDGET),
                 settings.names());
     }
 
@@ -114,7 +99,6 @@ final class ClusterDelivery {
     void start() {
         work.repeat("renew the lease", settings.leaseInterval(), this::renew);
         work.repeat("renew the lease after an outage", RETRY_INTERVAL, this::renewAfterOutage);
-        work.repeat("check the callbacks", CHECK_INTERVAL, this::checkCallbacks);
     }
 
     /** Renews the lease in the background now, because its terms have changed. */
@@ -143,50 +127,17 @@ final class ClusterDelivery {
         applyLeaseStatus();
     }
 
-    /** A cluster that has accepted a channel keeps supporting it, so polling is not stopped by a renewal that fails. */
     private synchronized void applyLeaseStatus() {
         if (lease.status().isRegistered()) {
-            if (snapshots != null && registrationKind == null && lease.status().kind() == Kind.CALLBACKS) {
-                LOG.warn(
-                        "Consistent reads of this instance will fail, because it receives callbacks instead of polling."
-                                + " Set concordat.participant.delivery=auto, and upgrade older coordinators");
-            }
-            registrationKind = lease.status().kind();
+            polling = true;
         }
         firstRenewal.countDown();
-        if (!stopped && isPolling()) {
-            monitor.clear();
+        if (!stopped && polling) {
             if (snapshots != null) {
                 snapshots.start();
             }
             poller.start();
         }
-    }
-
-    private boolean isPolling() {
-        return registrationKind == Kind.POLLING;
-    }
-
-    /** Whether the last registration that succeeded was for callbacks. */
-    boolean receivesCallbacks() {
-        return registrationKind == Kind.CALLBACKS;
-    }
-
-    private void checkCallbacks() {
-        Lease.Status status = lease.status();
-        if (status.kind() == Kind.CALLBACKS && status.url() != null) {
-            monitor.check(status.url());
-        }
-    }
-
-    /** Records the status that a request to a callback path got. */
-    void onCallbackReceived(int status) {
-        monitor.onCallback(status);
-    }
-
-    /** Records that branches were finished after an inquiry, although a callback should have come first. */
-    void onCallbackMissed() {
-        monitor.expectCallback();
     }
 
     /** Records that a branch has been waiting for its order for a while. */
@@ -206,7 +157,7 @@ final class ClusterDelivery {
             return null;
         }
         while (lease.status().kind() == Kind.CONFLICT && deadline - System.nanoTime() > 0) {
-            Thread.sleep(CHECK_INTERVAL.toMillis());
+            Thread.sleep(CONFLICT_RETRY_INTERVAL.toMillis());
             renew();
         }
         Lease.Status status = lease.status();
@@ -215,8 +166,6 @@ final class ClusterDelivery {
 
     /** Notes that this instance is about to request the commit of a transaction with these branches of its own. */
     OwnBranches.Commit beforeCommit(List<BranchKey> ownBranches) {
-
-        monitor.expectCallback();
         executor.expectOwnCommit(ownBranches);
         return new OwnBranches.Commit() {
             @Override
@@ -226,7 +175,7 @@ final class ClusterDelivery {
 
             @Override
             public @Nullable String channel() {
-                return isPolling() ? settings.channel() : null;
+                return polling ? settings.channel() : null;
             }
         };
     }
@@ -234,30 +183,19 @@ final class ClusterDelivery {
     Status status() {
         Lease.Status status = lease.status();
         return switch (status.kind()) {
-            case POLLING -> new Status("polling", poller.problem(), false);
-            case CALLBACKS -> {
-                String problem = monitor.problem();
-                yield new Status("callbacks", problem, problem != null);
-            }
+            case REGISTERED -> new Status("polling", poller.problem(), false);
             case UNREACHABLE -> new Status("unregistered", status.problem(), false);
-            case UNSUPPORTED, CONFLICT, DENIED, REFUSED -> new Status("unregistered", status.problem(), true);
+            case CONFLICT, DENIED, REFUSED -> new Status("unregistered", status.problem(), true);
         };
-    }
-
-    /** Deregisters an instance that depends on callbacks, before its web server stops. */
-    void beforeWebServerStops() {
-        if (lease.status().kind() == Kind.CALLBACKS) {
-            lease.close();
-        }
     }
 
     /** Waits for the prepared branches, unless an earlier wait has used up its time. */
     void drain(Duration limit) {
-        if (drainTimedOut || registrationKind == null) {
+        if (drainTimedOut || !polling) {
             return;
         }
         try {
-            drainTimedOut = !drain.run(limit, isPolling());
+            drainTimedOut = !drain.run(limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {

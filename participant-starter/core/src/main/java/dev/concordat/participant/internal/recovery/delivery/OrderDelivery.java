@@ -47,7 +47,7 @@ public final class OrderDelivery {
     /**
      * The delivery state, for the health indicator.
      *
-     * @param mode {@code polling}, {@code callbacks} or {@code unregistered}
+     * @param mode {@code polling} or {@code unregistered}
      * @param misconfigured whether the problem needs a change of settings; an outage of the coordinators does not
      */
     public record Status(String mode, @Nullable String problem, boolean misconfigured) {}
@@ -86,21 +86,6 @@ public final class OrderDelivery {
         if (delivery != null) {
             delivery.renewForBranch();
         }
-    }
-
-    /** Whether the last registration that succeeded at some cluster was for callbacks. */
-    public boolean receivesCallbacks() {
-        return byCluster.values().stream().anyMatch(ClusterDelivery::receivesCallbacks);
-    }
-
-    /** Records the status that a request to a callback path got. A rejected request names no cluster, and all use the same URL. */
-    public void onCallbackReceived(int status) {
-        byCluster.values().forEach(delivery -> delivery.onCallbackReceived(status));
-    }
-
-    /** Records that branches were finished after an inquiry, although a callback should have come first. */
-    public void onCallbackMissed(Cluster cluster) {
-        Optional.ofNullable(byCluster.get(cluster.id())).ifPresent(ClusterDelivery::onCallbackMissed);
     }
 
     /** Records that a branch has been waiting for its order for a while. */
@@ -146,11 +131,6 @@ public final class OrderDelivery {
             }
         }
         return new Status(defaultStatus.mode(), problems.isEmpty() ? null : String.join("; ", problems), misconfigured);
-    }
-
-    /** Deregisters wherever the instance depends on callbacks, before its web server stops. */
-    public void beforeWebServerStops() {
-        byCluster.values().forEach(ClusterDelivery::beforeWebServerStops);
     }
 
     /** Waits for the prepared branches. The clusters share one time limit. */

@@ -150,7 +150,7 @@ final class OrderExecutor {
                 detail == null ? null : detail.substring(0, Math.min(detail.length(), MAX_DETAIL)));
     }
 
-    /** Joins the trace of the first transaction that has one, as the server observation of a callback does. */
+    /** Joins the trace of the first transaction that has one. */
     private Observation observation(PollOrder order) {
         return CoordinatorObservation.ORDER
                 .observation(observations, () -> {

@@ -20,48 +20,35 @@ final class ShutdownDrain {
 
     private final Supplier<List<BranchKey>> inDoubt;
     private final Supplier<Optional<ParticipantBacklog>> backlog;
-    private final Runnable inquiry;
     private final List<String> ownNames;
 
     /**
      * Creates a drain.
      *
      * @param inDoubt lists the prepared branches
-     * @param inquiry requests the outcomes of all prepared branches and executes them
      */
     ShutdownDrain(
-            Supplier<List<BranchKey>> inDoubt,
-            Supplier<Optional<ParticipantBacklog>> backlog,
-            Runnable inquiry,
-            List<String> ownNames) {
+            Supplier<List<BranchKey>> inDoubt, Supplier<Optional<ParticipantBacklog>> backlog, List<String> ownNames) {
         this.inDoubt = inDoubt;
         this.backlog = backlog;
-        this.inquiry = inquiry;
         this.ownNames = ownNames;
     }
 
-    /**
-     * Returns false if it gave up.
-     *
-     * @param polling whether orders still arrive; callbacks do not, as the web server has stopped
-     */
-    boolean run(Duration limit, boolean polling) throws InterruptedException {
+    /** Returns false if it gave up. */
+    boolean run(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         // Other instances go on preparing in the same database; their later branches are not waited for.
         Set<BranchKey> waiting = prepared();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
-            Optional<ParticipantBacklog> reported = waiting.isEmpty() && !polling ? Optional.empty() : backlog.get();
+            Optional<ParticipantBacklog> reported = backlog.get();
             if (waiting.isEmpty() && reported.filter(this::needsThisInstance).isEmpty()) {
                 return true;
             }
-            // With polling, an order may come as soon as an election is over.
-            if ((reported.isEmpty() && !polling) || System.nanoTime() - deadline > 0) {
+            // Also waits if no coordinator responds, because an order may come as soon as an election is over.
+            if (System.nanoTime() - deadline > 0) {
                 break;
             }
             Thread.sleep(pause);
-            if (!polling) {
-                inquiry.run();
-            }
             waiting.retainAll(prepared());
         }
         if (!waiting.isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * Delivery of prepare, commit and abort orders to this instance, from startup until shutdown: polling, callback
- * handling and monitoring, and draining.
+ * Delivery of prepare, commit and abort orders to this instance, from startup until shutdown: polling and
+ * draining.
  */
 @NullMarked
 package dev.concordat.participant.internal.recovery.delivery;

@@ -13,16 +13,15 @@ public final class LeaseTerms implements Lease.Terms {
     private final LocalDatabases databases;
     private final BooleanSupplier hasOtherResources;
     private final Supplier<@Nullable String> url;
-    private final @Nullable String channel;
+    private final String channel;
     private final Duration ttl;
     private volatile boolean started;
 
-    /** @param channel null to receive callbacks */
     public LeaseTerms(
             LocalDatabases databases,
             BooleanSupplier hasOtherResources,
             Supplier<@Nullable String> url,
-            @Nullable String channel,
+            String channel,
             Duration ttl) {
         this.databases = databases;
         this.hasOtherResources = hasOtherResources;
@@ -37,17 +36,10 @@ public final class LeaseTerms implements Lease.Terms {
     }
 
     @Override
-    public boolean mayGetUrl() {
-        return !started;
-    }
-
-    @Override
     public @Nullable LeaseRequest request() {
-
-        String callbackUrl = started ? url.get() : null;
         // An instance without a resource could finish no branch of the other instances.
-        return (databases.isEmpty() && !hasOtherResources.getAsBoolean()) || (callbackUrl == null && channel == null)
+        return databases.isEmpty() && !hasOtherResources.getAsBoolean()
                 ? null
-                : new LeaseRequest(callbackUrl, ttl, channel, databases.references());
+                : new LeaseRequest(started ? url.get() : null, ttl, channel, databases.references());
     }
 }

@@ -68,11 +68,6 @@ public final class ParticipantLifecycle
         return orderDelivery;
     }
 
-    public boolean receivesCallbacks() {
-        OrderDelivery running = orderDelivery;
-        return running != null && running.receivesCallbacks();
-    }
-
     public void ifRunning(Consumer<OrderDelivery> action) {
         OrderDelivery running = orderDelivery;
         if (running != null) {

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.spring.settings;
 
+import static dev.concordat.participant.internal.transaction.incoming.HolderLocator.URL_SUFFIX;
+
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;
@@ -18,18 +20,17 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Builds the URL at which other instances forward calls to this one, and at which coordinators post callbacks. */
+/** Builds the URL at which other instances forward calls to this one. */
 public final class OwnAddress {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
-    private static final String CALLBACK_PATH = "/concordat";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Set<String> WILDCARD_ADDRESSES = Set.of("", "0.0.0.0", "::", "[::]");
 
     private OwnAddress() {}
 
     /**
-     * Returns the URL; null if none is set and there is no web server.
+     * Returns the URL to register; null if none is set and there is no web server.
      *
      * @param configured value of {@code concordat.participant.url}; without a path it gets the context path
      * @param defaultHost used if neither that nor {@code server.address} names a host
@@ -43,9 +44,9 @@ public final class OwnAddress {
             String url = stripTrailingSlashes(configured.toString());
             String path = stripTrailingSlashes(Objects.requireNonNullElse(configured.getRawPath(), ""));
             if (path.isEmpty()) {
-                return url + contextPath + CALLBACK_PATH;
+                return url + contextPath + URL_SUFFIX;
             }
-            return path.equals(contextPath + CALLBACK_PATH) ? url : url + CALLBACK_PATH;
+            return path.equals(contextPath + URL_SUFFIX) ? url : url + URL_SUFFIX;
         }
         String port = environment.getProperty("local.server.port");
         if (port == null) {
@@ -55,7 +56,7 @@ public final class OwnAddress {
         String host = WILDCARD_ADDRESSES.contains(bindAddress) ? defaultHost.get() : bindAddress;
         return (isTlsEnabled(environment) ? "https" : "http") + "://"
                 + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port + contextPath
-                + CALLBACK_PATH;
+                + URL_SUFFIX;
     }
 
     /** Returns the local address that routes to the first coordinator on another machine, or else loopback. Sends no packet. */

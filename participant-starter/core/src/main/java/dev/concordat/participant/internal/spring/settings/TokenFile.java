@@ -12,30 +12,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supplies the tokens in a file, one per line: either the token that this service sends to the coordinators, or those
- * that it accepts from them. The file is reread on use, at most once per second. While it is unusable, the
- * previous tokens remain in effect. Thread-safe.
+ * Supplies the token that this service sends to the coordinators, from a file. The file is reread on use, at most once
+ * per second. While it is unusable, the previous token remains in effect. Thread-safe.
  */
-public final class TokenFile implements Supplier<List<String>> {
-
-    /** Allows an old token and its successor during a rotation, with some headroom. */
-    static final int MAX_TOKENS = 16;
+public final class TokenFile implements Supplier<String> {
 
     private static final int MAX_BYTES = 16 * 1024;
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
-    private final ReloadingFile<List<String>> tokens;
+    private final ReloadingFile<String> token;
 
-    private TokenFile(Path file, int maxTokens, LongSupplier nanoClock) {
-        this.tokens = new ReloadingFile<>(
+    private TokenFile(Path file, LongSupplier nanoClock) {
+        this.token = new ReloadingFile<>(
                 file,
                 MAX_BYTES,
-                text -> parse(text, maxTokens),
+                TokenFile::parse,
                 nanoClock,
                 () -> {},
                 problem -> LOG.warn(
-                        "Could not reload a token file, keeping the previous tokens, file={}, problem={}",
+                        "Could not reload a token file, keeping the previous token, file={}, problem={}",
                         file,
                         problem));
     }
@@ -53,58 +49,39 @@ public final class TokenFile implements Supplier<List<String>> {
     /** Like {@link #clientToken(String, String)}, for the token property of another cluster. */
     public static @Nullable Supplier<String> clientToken(
             String property, @Nullable String token, @Nullable String file) {
-        Supplier<List<String>> source = of(property, token, file, 1);
-        return source == null ? null : () -> source.get().get(0);
-    }
-
-    /** Returns the tokens of which a callback must carry one; null if callbacks need no token. */
-    public static @Nullable Supplier<List<String>> acceptedTokens(@Nullable String token, @Nullable String file) {
-        return TrainingRun.<@Nullable Supplier<List<String>>>orSubstitute(
-                () -> of("concordat.participant.token", token, file, MAX_TOKENS), () -> List::of);
-    }
-
-    private static @Nullable Supplier<List<String>> of(
-            String property, @Nullable String token, @Nullable String file, int maxTokens) {
         if (file == null) {
-            return token == null ? null : () -> List.of(token);
+            return token == null ? null : () -> token;
         }
         if (token != null) {
             throw new InvalidSettingException(
                     property + "-file and " + property + " are both set.", "Remove one of them.");
         }
-        return open(property + "-file", Path.of(file), maxTokens, System::nanoTime);
+        return open(property + "-file", Path.of(file), System::nanoTime);
     }
 
-    static TokenFile open(String property, Path file, int maxTokens, LongSupplier nanoClock) {
+    static TokenFile open(String property, Path file, LongSupplier nanoClock) {
         try {
-            return new TokenFile(file, maxTokens, nanoClock);
+            return new TokenFile(file, nanoClock);
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(
                     property + " is '" + file + "', which cannot be used: " + e.getMessage() + ".",
-                    maxTokens == 1
-                            ? "Write the token into that file, and nothing else."
-                            : "Write each valid token on its own line, and nothing else.");
+                    "Write the token into that file, and nothing else.");
         }
     }
 
     @Override
-    public List<String> get() {
-        return tokens.get();
+    public String get() {
+        return token.get();
     }
 
-    private static List<String> parse(String text, int maxTokens) {
+    private static String parse(String text) {
         List<String> lines = text.lines()
                 .map(UserInput::trim)
                 .filter(line -> !line.isEmpty())
                 .toList();
-        if (lines.isEmpty()
-                || lines.size() > maxTokens
-                || !lines.stream().allMatch(word -> TOKEN.matcher(word).matches())) {
-            throw new IllegalArgumentException(
-                    maxTokens == 1
-                            ? "it does not contain exactly one word of ASCII characters"
-                            : "it does not contain 1 to " + maxTokens + " words of ASCII characters, one per line");
+        if (lines.size() != 1 || !TOKEN.matcher(lines.get(0)).matches()) {
+            throw new IllegalArgumentException("it does not contain exactly one word of ASCII characters");
         }
-        return lines;
+        return lines.get(0);
     }
 }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** Finds the instance of this participant that holds a global transaction's local transaction open. */
 public interface HolderLocator {
 
+    /** Follows the application's base URL in an instance's registered URL. Readers remove it; nothing is served there. */
+    String URL_SUFFIX = "/concordat";
+
     /**
      * Another instance of this participant.
      *

@@ -23,7 +23,7 @@ public interface OwnBranches {
         /** Commits the branches; returns whether all of them were committed within the time. */
         boolean run(Duration timeout);
 
-        /** Returns the poll channel on which this instance confirms the commits from memory; null if it does not poll. */
+        /** Returns the poll channel on which this instance confirms the commits from memory; null if it does not poll yet. */
         default @Nullable String channel() {
             return null;
         }

@@ -13,7 +13,6 @@ import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
-import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
@@ -204,7 +203,7 @@ class ForwardedRequestTest {
     void conversationReachesEachOfAHundredInstancesInOneHop() throws IOException {
         Map<String, String> instances = new LinkedHashMap<>();
         for (int i = 100; i > 0; i--) {
-            instances.put("i-" + i, base() + "/i-" + i + Callbacks.PATH);
+            instances.put("i-" + i, base() + "/i-" + i + HolderLocator.URL_SUFFIX);
         }
         CoordinatorClient coordinators = mock(CoordinatorClient.class, RETURNS_DEEP_STUBS);
         when(coordinators.participants().instances(any(), any())).thenReturn(instances);

@@ -3,26 +3,15 @@ package dev.concordat.participant.internal.adapter.servlet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.recovery.delivery.Callbacks;
 import dev.concordat.participant.internal.transaction.branch.Gid;
-import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
-import dev.concordat.participant.internal.transaction.resource.OrderResult;
-import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.StubResource;
-import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.TestDefaults;
-import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchesHeader;
-import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
-import dev.concordat.protocol.Vote;
 import jakarta.servlet.FilterChain;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +25,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Tests that a participant accepts or rejects with a problem response any input from a caller or a fake coordinator,
- * and never fails.
+ * Tests that a participant accepts or rejects with a problem response any input from a caller, and never fails.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
@@ -46,8 +34,6 @@ class WebFuzzTest {
 
     private static final String ID = "01ARYZ6S41ZZZZZZZZZZZZZZZZ";
     private static final String HEADER = "\"" + ID + "\";timeout=29950;branch=\"1.2\"";
-    private static final String BODY = "{\"coordinator\":\"c\",\"branches\":[{\"transaction\":\"" + ID
-            + "\",\"branch\":\"1\"},{\"transaction\":\"" + ID + "\",\"branch\":\"2.1\"}]}";
     private static final ParticipantName BANK = new ParticipantName("bank-a");
     private static final JsonMapper MAPPER = new JsonMapper();
 
@@ -79,9 +65,6 @@ class WebFuzzTest {
         "100000000000",
         "999999999999999",
         "[".repeat(2_000),
-        "{\"branch\":\"1\"},",
-        "\"x\":1,",
-        "\"coordinator\":\"d\",",
         ID,
         "\\u0000",
         "9".repeat(2_000),
@@ -90,14 +73,14 @@ class WebFuzzTest {
 
     private interface Check {
         /** Returns whether the input was accepted. */
-        boolean accepts(String input, RandomGenerator random) throws Exception;
+        boolean accepts(String input) throws Exception;
     }
 
     @Test
     void aCallWithAnyHeaderIsServedOrRefused() {
         BranchContextFilter filter =
                 new BranchContextFilter(TestDefaults.incomingCalls(BANK, scope -> null, Withdrawal.NONE));
-        fuzz(HEADER, 60_000, (header, random) -> {
+        fuzz(HEADER, 60_000, header -> {
             MockHttpServletRequest request = new MockHttpServletRequest("POST", "/work");
             request.addHeader(TransactionHeader.NAME, header);
             MockHttpServletResponse response = new MockHttpServletResponse();
@@ -128,33 +111,6 @@ class WebFuzzTest {
         return true;
     }
 
-    @Test
-    void anyCallbackIsExecutedOrRefused() {
-        List<BranchKey> ordered = new ArrayList<>();
-        try (PhaseTwo phaseTwo = new PhaseTwo(new Recording(ordered).router(), 1, Duration.ofMinutes(1))) {
-            Callbacks controller = new Callbacks(TestDefaults.onlyCluster("c"), null, phaseTwo, null);
-            fuzz(BODY, 20_000, (body, random) -> {
-                ordered.clear();
-                byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-                if (random.nextInt(8) == 0) {
-                    bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-                }
-                String call = List.of("prepare", "commit", "abort").get(random.nextInt(3));
-                Callbacks.Response response = controller.handle(call, null, bytes);
-                int status = response.status();
-                byte[] text = response.body();
-                if (status == 200) {
-                    assertThat(MAPPER.readTree(text).path("results").size()).isEqualTo(ordered.size());
-                    return true;
-                }
-                assertThat(status).isIn(400, 409, 413);
-                assertThat(ordered).isEmpty();
-                checkProblem(text, status);
-                return false;
-            });
-        }
-    }
-
     private static void checkProblem(byte[] body, int status) {
         JsonNode problem = MAPPER.readTree(body);
         assertThat(problem.path("status").asInt()).isEqualTo(status);
@@ -172,7 +128,7 @@ class WebFuzzTest {
             SplittableRandom random = new SplittableRandom(seed);
             String input = mutated(right, random);
             try {
-                taken += check.accepts(input, random) ? 1 : 0;
+                taken += check.accepts(input) ? 1 : 0;
             } catch (Exception | AssertionError | StackOverflowError failure) {
                 throw new AssertionError("'" + input + "'; replay it by -Dfuzz.inputs=1 -Dfuzz.seed=" + seed, failure);
             }
@@ -198,24 +154,5 @@ class WebFuzzTest {
             }
         }
         return text.toString();
-    }
-
-    /** A resource that executes every order immediately. */
-    private record Recording(List<BranchKey> ordered) implements StubResource {
-
-        @Override
-        public OrderResult execute(Order order, BranchKey branch) {
-            ordered.add(branch);
-            return switch (order) {
-                case PREPARE -> new OrderResult(Vote.READ_ONLY, null);
-                case COMMIT -> new OrderResult(CommitResult.DONE, null);
-                case ABORT -> new OrderResult(AbortResult.DONE, null);
-            };
-        }
-
-        @Override
-        public List<PreparedBranch> inDoubt() {
-            return List.of();
-        }
     }
 }

@@ -29,12 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CoordinatorClientTest {
 
-    private static final LeaseReply GIVEN = new LeaseReply(null, Duration.ZERO, LeaseReply.Kind.CALLBACKS, null);
+    private static final LeaseReply GIVEN = new LeaseReply(null, Duration.ZERO, LeaseReply.Kind.REGISTERED, null);
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
     private static final TransactionId ID = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
     private static final ParticipantName BANK = new ParticipantName("bank");
-    private static final LeaseRequest LEASE = new LeaseRequest(ClosedPort.URL, null);
+    private static final LeaseRequest LEASE = new LeaseRequest(ClosedPort.URL, null, "i-1", null);
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final CoordinatorClient client = client("secret");
@@ -195,7 +195,7 @@ class CoordinatorClientTest {
     void restoredCoordinatorsReportHowLongTheyDecideNothing() {
         coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"PT4M\"}"));
         assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET))
-                .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4), LeaseReply.Kind.CALLBACKS, null));
+                .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4), LeaseReply.Kind.REGISTERED, null));
 
         coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"soon\"}"));
         assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);

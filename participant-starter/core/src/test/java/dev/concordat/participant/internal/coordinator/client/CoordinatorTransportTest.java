@@ -161,7 +161,7 @@ class CoordinatorTransportTest {
     @ParameterizedTest
     @CsvSource({"200, 0, Responded", "200, 1, Lost", "503, 0, NotDelivered", "503, 1, Lost"})
     void oversizedResponseCountsAsLost(int status, int finished, String output) {
-        String body = UNAVAILABLE + " ".repeat(BoundedBody.MAX_BYTES - UNAVAILABLE.length() + finished);
+        String body = UNAVAILABLE + " ".repeat(ResponseReader.MAX_BODY_BYTES - UNAVAILABLE.length() + finished);
         coordinator.respondWith(request -> new StubCoordinator.Response(status, body));
 
         RequestResult reply =

@@ -75,7 +75,7 @@ class JdbcHolderLocatorTest {
     }
 
     @Test
-    void instanceUrlIsTheCallbackUrlWithoutItsPath() {
+    void instanceUrlIsTheRegisteredUrlWithoutItsSuffix() {
         givenRegistered("i-2", "http://bank-2:8080/concordat");
         assertThat(holders.findRemoteHolder(ID)).contains(new Holder("i-2", URI.create("http://bank-2:8080")));
     }

@@ -43,6 +43,8 @@ class OrderPollerTest {
             this::execute);
 
     OrderPollerTest() {
+        first.scriptPolls();
+        second.scriptPolls();
         first.respondWith(this::respond);
         second.respondWith(this::respond);
     }

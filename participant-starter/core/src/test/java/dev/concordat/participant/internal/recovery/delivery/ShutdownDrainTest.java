@@ -26,7 +26,6 @@ class ShutdownDrainTest {
     private final ShutdownDrain drain = new ShutdownDrain(
             () -> prepared.stream().map(PreparedBranch::branch).toList(),
             () -> Optional.ofNullable(backlogs.poll()),
-            prepared::clear,
             List.of("i-1"));
 
     private void prepare() {
@@ -46,7 +45,7 @@ class ShutdownDrainTest {
         report(0, "i-1");
         report(0, "i-1");
 
-        drain.run(LONG, true);
+        drain.run(LONG);
 
         assertThat(backlogs).hasSize(1);
     }
@@ -56,19 +55,9 @@ class ShutdownDrainTest {
         report(2, "i-1", "i-2");
         report(2, "i-1", "i-2");
 
-        drain.run(LONG, true);
+        drain.run(LONG);
 
         assertThat(backlogs).hasSize(1);
-    }
-
-    @Test
-    void anInstanceWithCallbacksFinishesItsBranchesByInquiry() throws InterruptedException {
-        prepare();
-        report(1);
-
-        drain.run(LONG, false);
-
-        assertThat(prepared).isEmpty();
     }
 
     @Test
@@ -76,9 +65,9 @@ class ShutdownDrainTest {
         prepare();
         List<BranchKey> waiting = List.of(prepared.get(0).branch());
         Deque<List<BranchKey>> scans = new ArrayDeque<>(List.of(waiting, waiting, List.of()));
-        ShutdownDrain finishing = new ShutdownDrain(scans::remove, Optional::empty, prepared::clear, List.of("i-1"));
+        ShutdownDrain finishing = new ShutdownDrain(scans::remove, Optional::empty, List.of("i-1"));
 
-        assertThat(finishing.run(LONG, true)).isTrue();
+        assertThat(finishing.run(LONG)).isTrue();
     }
 
     @Test
@@ -87,7 +76,7 @@ class ShutdownDrainTest {
         report(0, "i-1");
         report(0, "i-1");
 
-        drain.run(Duration.ZERO, true);
+        drain.run(Duration.ZERO);
 
         assertThat(prepared).hasSize(1);
         assertThat(backlogs).hasSize(1);

@@ -11,13 +11,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Tests the callback URL that an instance registers with the coordinators. */
+/** Tests the URL that an instance registers with the coordinators. */
 class OwnAddressTest {
 
     private final MockEnvironment environment = new MockEnvironment();
 
     @Test
-    void noCallbackUrlWithoutASettingOrAWebServer() {
+    void noUrlWithoutASettingOrAWebServer() {
         assertThat(address(null)).isNull();
     }
 

@@ -7,7 +7,6 @@ import dev.concordat.protocol.internal.ReloadingFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -30,57 +29,44 @@ class TokenFileTest {
         return Files.writeString(directory.resolve("token"), content);
     }
 
-    private List<String> later(TokenFile token) {
+    private String later(TokenFile token) {
         nanos.addAndGet(ReloadingFile.INTERVAL.toNanos());
         return token.get();
     }
 
     @Test
     void ignoresAByteOrderMark() throws IOException {
-        assertThat(TokenFile.open("p", file("\uFEFFfirst \r\n"), 1, nanos::get).get())
-                .containsExactly("first");
+        assertThat(TokenFile.open("p", file("\uFEFFfirst \r\n"), nanos::get).get())
+                .isEqualTo("first");
     }
 
     @Test
     void reloadsTheTokenAndKeepsItWhileTheFileIsUnusable() throws IOException {
-        TokenFile token = TokenFile.open("p", file("first\n"), 2, nanos::get);
-        assertThat(token.get()).containsExactly("first");
+        TokenFile token = TokenFile.open("p", file("first\n"), nanos::get);
+        assertThat(token.get()).isEqualTo("first");
 
         file("second");
-        assertThat(token.get()).containsExactly("first");
-        assertThat(later(token)).containsExactly("second");
+        assertThat(token.get()).isEqualTo("first");
+        assertThat(later(token)).isEqualTo("second");
 
         file("");
-        assertThat(later(token)).containsExactly("second");
+        assertThat(later(token)).isEqualTo("second");
         Files.delete(directory.resolve("token"));
-        assertThat(later(token)).containsExactly("second");
+        assertThat(later(token)).isEqualTo("second");
 
         file("third");
-        assertThat(later(token)).containsExactly("third");
+        assertThat(later(token)).isEqualTo("third");
     }
 
     @Test
     void unusableFileIsWarnedAboutOnce(CapturedOutput output) throws IOException {
-        TokenFile token = TokenFile.open("p", file("first"), 1, nanos::get);
+        TokenFile token = TokenFile.open("p", file("first"), nanos::get);
         file("two words");
 
         later(token);
         later(token);
 
         assertThat(output).containsOnlyOnce("Could not reload a token file");
-    }
-
-    @Test
-    void callbacksAcceptTheOldAndNewTokenDuringRotation() throws IOException {
-        String file = file("former\n\n successor \n").toString();
-        assertThat(Objects.requireNonNull(TokenFile.acceptedTokens(null, file)).get())
-                .containsExactly("former", "successor");
-        assertThat(Objects.requireNonNull(TokenFile.acceptedTokens("plain", null))
-                        .get())
-                .containsExactly("plain");
-        assertThat(TokenFile.acceptedTokens(null, null)).isNull();
-        assertThatThrownBy(() -> TokenFile.acceptedTokens("plain", file))
-                .hasMessageContaining("concordat.participant.token-file and concordat.participant.token are both set");
     }
 
     @ParameterizedTest
@@ -94,16 +80,12 @@ class TokenFileTest {
     }
 
     @Test
-    void aFileHoldsAtMost16TokensAnd16Kibibytes() throws IOException {
-        String line = "t".repeat(1023) + "\n";
-        String most = file(line.repeat(TokenFile.MAX_TOKENS)).toString();
-        assertThat(Objects.requireNonNull(TokenFile.acceptedTokens(null, most)).get())
-                .hasSize(TokenFile.MAX_TOKENS);
+    void fileHoldsAtMost16Kibibytes() throws IOException {
+        String longest = "t".repeat(16 * 1024);
+        assertThat(TokenFile.open("p", file(longest), nanos::get).get()).isEqualTo(longest);
 
-        file(line.repeat(TokenFile.MAX_TOKENS) + "\n");
-        assertThatThrownBy(() -> TokenFile.acceptedTokens(null, most)).hasMessageContaining("larger than 16 KiB");
-        file("t\n".repeat(TokenFile.MAX_TOKENS + 1));
-        assertThatThrownBy(() -> TokenFile.acceptedTokens(null, most)).hasMessageContaining("1 to 16 words");
+        assertThatThrownBy(() -> TokenFile.open("p", file(longest + "t"), nanos::get))
+                .hasMessageContaining("larger than 16 KiB");
     }
 
     @Test
