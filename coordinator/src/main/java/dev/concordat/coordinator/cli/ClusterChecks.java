@@ -71,6 +71,9 @@ final class ClusterChecks {
         return switch (condition) {
             case "starting", "catching-up", "restored" ->
                 ClusterFinding.note(node.node(), text, NextStep.of("Wait; this is temporary."));
+            case "level-too-low" ->
+                ClusterFinding.warning(
+                        node.node(), text, NextStep.of("Upgrade or remove the nodes that run an older version."));
             case "sick" ->
                 ClusterFinding.warning(
                         node.node(), text, NextStep.of("Free space on its disk, or find out why it hangs."));

@@ -29,8 +29,8 @@ final class NodeAnnouncer implements DisposableBean {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeAnnouncer.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** Shorter, because services that start with the cluster cannot poll until the level is raised. */
-    private static final Duration PERIOD_UNTIL_RAISED = Duration.ofMillis(200);
+    /** Shorter, because requests wait until the level has reached the floor. */
+    private static final Duration PERIOD_BELOW_FLOOR = Duration.ofMillis(100);
 
     private final NodeAddress address;
     private final ReplicatedLog log;
@@ -56,7 +56,6 @@ final class NodeAnnouncer implements DisposableBean {
 
     /** Runs one iteration and then sleeps, whether or not it succeeded. */
     void announceOnce(ClusterNode self) throws InterruptedException {
-        Duration pause = PERIOD;
         try {
             LogStatus status = log.status();
             List<String> members =
@@ -64,16 +63,15 @@ final class NodeAnnouncer implements DisposableBean {
             // A non-member must not announce itself: it is not needed, and a removal may have deleted its entry.
             if (members.contains(self.node())) {
                 urls.announce(self);
+                levelUpgrader.raiseIfSupported();
             }
             if (status.ready()) {
                 urls.forgetRemoved(members);
             }
-            levelUpgrader.raiseIfSupported();
-            pause = log.applied().nodes().level() < self.level() ? PERIOD_UNTIL_RAISED : PERIOD;
         } catch (UnavailableException | OverloadedException | IndeterminateException e) {
             LOGGER.atDebug().setCause(e).log("This node has not announced itself to the cluster yet");
         }
-        Thread.sleep(pause);
+        Thread.sleep(log.applied().nodes().level() < FeatureLevels.FLOOR ? PERIOD_BELOW_FLOOR : PERIOD);
     }
 
     @Override

@@ -47,7 +47,7 @@ final class NodeUrls {
         if (existing == null || !existing.url().equals(url)) {
             coordinator.announce(
                     existing == null
-                            ? new ClusterNode(node, url, state.nodes().level(), "")
+                            ? ClusterNode.unannounced(node, url, state.nodes().level())
                             : new ClusterNode(node, url, existing.level(), existing.build()));
         }
     }

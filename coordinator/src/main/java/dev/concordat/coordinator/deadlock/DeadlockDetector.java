@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.deadlock;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -233,9 +232,7 @@ final class DeadlockDetector {
                 : deadlock;
         // Only its own cluster may decide a transaction. Without an entry, the failed statement makes the initiator
         // abort.
-        if (victim.cancellingParticipant() == null
-                && !victim.edge().isForeign()
-                && state.get().nodes().level() >= FeatureLevels.LOCKS) {
+        if (victim.cancellingParticipant() == null && !victim.edge().isForeign()) {
             abort(
                     victim.id(),
                     redacted.cycle(),

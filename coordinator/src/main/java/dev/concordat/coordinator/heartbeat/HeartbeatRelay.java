@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.heartbeat;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.TypedRelay;
 import dev.concordat.coordinator.transaction.Active;
@@ -43,11 +42,9 @@ public final class HeartbeatRelay {
         this.leader = leader;
     }
 
-    /** Returns the leader's response; empty if it cannot be reached. The report is dropped while some node is of an older version. */
+    /** Returns the leader's response; empty if it cannot be reached. */
     Optional<ReportedAborts> send(HeartbeatReport report, String principal) {
-        return log.applied().nodes().level() < FeatureLevels.HEARTBEATS
-                ? Optional.of(ReportedAborts.NONE)
-                : leader.send(new RelayedReport(log.status().node(), principal, report));
+        return leader.send(new RelayedReport(log.status().node(), principal, report));
     }
 
     /** Records that a transaction with heartbeats requests locks. */

@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.heartbeat;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Proposer;
@@ -82,8 +81,7 @@ final class SilenceDetector {
     }
 
     private List<Command.DecideAbort> dueAborts() {
-        // An older node would drop the heartbeats that it receives.
-        if (!log.isReadyLeader() || log.applied().nodes().level() < FeatureLevels.HEARTBEATS) {
+        if (!log.isReadyLeader()) {
             synchronized (rule) {
                 rule.onNotLeader();
             }

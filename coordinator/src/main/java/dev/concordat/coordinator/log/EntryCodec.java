@@ -3,7 +3,6 @@ package dev.concordat.coordinator.log;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.concordat.coordinator.log.wire.LogEntryRecord;
-import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,13 +21,7 @@ public final class EntryCodec {
 
     private EntryCodec() {}
 
-    /**
-     * Encodes an entry.
-     *
-     * @throws IllegalArgumentException if a command needs a higher feature level than that of the entry
-     */
     public static byte[] encode(LogEntry entry) {
-        requireLevel(entry);
         return record(entry).toByteArray();
     }
 
@@ -42,21 +35,6 @@ public final class EntryCodec {
         entry.commands().forEach(command -> to.addCommands(CommandEncoder.encode(command)));
         entry.joined().forEach(joined -> to.addJoined(record(joined)));
         return to.build();
-    }
-
-    /** S18: every node that supports the entry's level must be able to read all of its content. */
-    private static void requireLevel(LogEntry entry) {
-        if (!entry.joined().isEmpty() && FeatureLevels.JOINT_ENTRIES > entry.level()) {
-            throw new IllegalArgumentException(
-                    "a node of feature level " + entry.level() + " cannot read joint entries");
-        }
-        entry.joined().forEach(EntryCodec::requireLevel);
-        for (Command command : entry.commands()) {
-            if (FeatureLevels.neededBy(command) > entry.level()) {
-                throw new IllegalArgumentException(
-                        "a node of feature level " + entry.level() + " cannot read " + command);
-            }
-        }
     }
 
     /**
@@ -95,7 +73,7 @@ public final class EntryCodec {
      * Joins several entries into one without decoding them.
      *
      * @param entries at least one encoded entry, none of which contains other entries
-     * @param level the active feature level, at least {@link FeatureLevels#JOINT_ENTRIES}
+     * @param level the active feature level, at least {@link FeatureLevels#FLOOR}
      */
     public static byte[] join(List<byte[]> entries, int level) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -129,9 +107,7 @@ public final class EntryCodec {
                 }
                 joined.add(entry(part, time, List.of()));
             }
-            LogEntry entry = entry(from, time, joined);
-            requireLevel(entry);
-            return entry;
+            return entry(from, time, joined);
         } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
             throw new UnreadableLogException("damaged entry", e);
         }

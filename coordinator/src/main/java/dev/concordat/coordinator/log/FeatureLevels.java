@@ -1,13 +1,8 @@
 package dev.concordat.coordinator.log;
 
-import dev.concordat.coordinator.transaction.BranchSpec;
+import static dev.concordat.coordinator.transaction.ClusterNodes.FIRST_LEVEL;
+
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.coordinator.transaction.LockOperation;
-import dev.concordat.protocol.AbortReason;
-import dev.concordat.protocol.TraceParent;
-import dev.concordat.protocol.internal.Origin;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The feature levels that this version can read and write. Every addition to entries or snapshots belongs to a level
@@ -24,36 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeatureLevels {
 
-    /** The level required to write the caller's name and operator actions. */
-    public static final int OWNERS = 3;
-    /** The level required to write the trace of a decision. */
-    public static final int TRACES = 3;
-    /** The level required to write an entry that contains other entries. */
-    public static final int JOINT_ENTRIES = 4;
-    /** The level required to write operations on locks, and the abort of a deadlock's victim. */
-    public static final int LOCKS = 6;
-    /** The level required to write sagas and their steps. */
-    public static final int SAGAS = 8;
-    /** The level required to suspend and resume sagas. */
-    public static final int TURNS = 9;
+    /**
+     * The lowest level at which a node serves requests that write. It reads the data of all lower levels, and below
+     * the floor it writes only commands of the first level.
+     */
+    public static final int FLOOR = 11;
 
-    /** The level required to write tickets, reported calls and their count. */
-    public static final int TICKETS = 10;
-    /** The level from which every leader collects the branches that commits have omitted. */
-    public static final int UNLISTED_BRANCHES = 10;
-
-    /** The level required to write where a transaction began. */
-    public static final int ORIGINS = 11;
-
-    /** The level from which every node relays heartbeats to the leader. */
-    public static final int HEARTBEATS = 11;
-
-    private static final int FIRST = 1;
-    private static final int HELD_BRANCHES = 2;
-    private static final int REACHABILITY = 3;
-    private static final int POLLING = 5;
-    private static final int DOCUMENTS = 8;
-    private static final int REWIND = 9;
     private static final int NEWEST = 11;
 
     private FeatureLevels() {}
@@ -66,90 +37,25 @@ public final class FeatureLevels {
         return NEWEST;
     }
 
-    /** Returns the level required to write these branches. */
-    public static int neededBy(List<BranchSpec> branches) {
-        int level = FIRST;
-        for (BranchSpec branch : branches) {
-            if (branch.step()) {
-                return SAGAS;
-            }
-            level = branch.instance() == null ? level : HELD_BRANCHES;
-        }
-        return level;
-    }
-
-    private static int max(int... levels) {
-        int highest = FIRST;
-        for (int level : levels) {
-            highest = Math.max(highest, level);
-        }
-        return highest;
-    }
-
-    private static int neededBy(@Nullable TraceParent trace) {
-        return trace == null ? FIRST : TRACES;
-    }
-
-    private static int neededBy(@Nullable Origin origin) {
-        return origin == null ? FIRST : ORIGINS;
-    }
-
-    private static int neededBy(@Nullable String name) {
-        return name == null ? FIRST : OWNERS;
-    }
-
-    /** Returns the level required to write this command. */
+    /**
+     * Returns the level from which this version writes the command. Below the floor, a cluster can still change its
+     * members, raise its level and finish its transactions.
+     */
     public static int neededBy(Command command) {
         return switch (command) {
-            case Command.Enlist enlist -> Math.max(neededBy(List.of(enlist.branch())), neededBy(enlist.owner()));
-            case Command.DecideCommit decide ->
-                max(
-                        neededBy(decide.origin()),
-                        decide.calls() == null ? FIRST : TICKETS,
-                        neededBy(decide.branches()),
-                        neededBy(decide.owner()),
-                        neededBy(decide.operator()),
-                        neededBy(decide.trace()));
-            case Command.DecideAbort decide ->
-                max(
-                        neededBy(decide.origin()),
-                        decide.reason() == AbortReason.DEADLOCK ? LOCKS : FIRST,
-                        neededBy(decide.branches()),
-                        neededBy(decide.owner()),
-                        neededBy(decide.operator()),
-                        neededBy(decide.trace()));
-            case Command.Begin begin ->
-                max(
-                        neededBy(begin.origin()),
-                        begin.ticketHash() == null ? FIRST : TICKETS,
-                        begin.saga() ? SAGAS : FIRST,
-                        neededBy(begin.owner()));
-            case Command.ReportCall report -> TICKETS;
-            case Command.Suspend suspend -> TURNS;
-            case Command.Resume resume -> TURNS;
-            case Command.Retry retry -> neededBy(retry.operator());
-            case Command.RecordAction record -> OWNERS;
-            case Command.AbortIfExpired other -> FIRST;
-            case Command.InquireExpired inquiry -> neededBy(inquiry.origin());
-            case Command.Acknowledge other -> FIRST;
-            case Command.ReportHazard other -> FIRST;
-            case Command.ReportFailure other -> FIRST;
-            case Command.Resolve other -> FIRST;
-            case Command.ReportReach reach -> REACHABILITY;
-            case Command.Register register ->
-                register.channel() == null && register.databases().isEmpty() ? FIRST : POLLING;
-            case Command.Deregister other -> FIRST;
-            case Command.AdoptPolicy other -> FIRST;
-            case Command.AnnounceNode other -> FIRST;
-            case Command.ForgetNode other -> FIRST;
-            case Command.RaiseLevel other -> FIRST;
-            case Command.Locking locking ->
-                locking.operation() instanceof LockOperation.AcquireForTransaction acquire
-                        ? max(LOCKS, neededBy(acquire.begin().origin()))
-                        : LOCKS;
-            case Command.WriteDocument write -> DOCUMENTS;
-            case Command.RewindTime rewind -> REWIND;
-            case Command.AdvanceTime other -> FIRST;
+            case Command.AnnounceNode other -> FIRST_LEVEL;
+            case Command.ForgetNode other -> FIRST_LEVEL;
+            case Command.RaiseLevel other -> FIRST_LEVEL;
+            case Command.AdoptPolicy other -> FIRST_LEVEL;
+            case Command.AdvanceTime other -> FIRST_LEVEL;
+            case Command.AbortIfExpired other -> FIRST_LEVEL;
+            case Command.Acknowledge other -> FIRST_LEVEL;
+            case Command.ReportHazard other -> FIRST_LEVEL;
+            case Command.ReportFailure other -> FIRST_LEVEL;
+            // The removal of a member is recorded as such a registration.
+            case Command.Register register
+            when register.channel() == null && register.databases().isEmpty() -> FIRST_LEVEL;
+            default -> FLOOR;
         };
     }
 
@@ -160,7 +66,7 @@ public final class FeatureLevels {
      * @throws NewerLevelException if the level is too high
      */
     public static void require(int level, String description) {
-        if (level < 1) {
+        if (level < FIRST_LEVEL) {
             throw new UnreadableLogException(description + " names no feature level");
         }
         if (level > supported()) {

@@ -41,7 +41,7 @@ final class LraStore {
 
     LraStore(LogAccess log, InstantSource clock, NodeVitals vitals) {
         this.log = log;
-        this.documents = new DocumentStore(log, "An LRA");
+        this.documents = new DocumentStore(log);
         this.clock = clock;
         this.vitals = vitals;
     }

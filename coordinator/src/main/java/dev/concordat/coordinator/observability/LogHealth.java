@@ -3,6 +3,7 @@ package dev.concordat.coordinator.observability;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import java.time.InstantSource;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -25,8 +26,9 @@ final class LogHealth implements HealthIndicator {
     @Override
     public Health health() {
         LogStatus status = log.status();
+        CoordinatorState state = log.applied();
         NodeCondition condition = NodeCondition.of(
-                status, vitals, log.applied().table().lostUntil().instant(), clock.instant());
+                status, vitals, state.nodes(), state.table().lostUntil().instant(), clock.instant());
         Health.Builder health = condition.kind() == NodeCondition.Kind.READY ? Health.up() : Health.outOfService();
         if (status.leader() != null) {
             health.withDetail("leader", status.leader());

@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.observability;
 
 import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LogStatus;
+import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.protocol.internal.EnumNames;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +29,8 @@ record NodeCondition(Kind kind, String detail) {
         NO_LEADER,
         /** The node is far behind the cluster's commit index. */
         CATCHING_UP,
+        /** The feature level is below the floor, so requests that write are rejected. */
+        LEVEL_TOO_LOW,
         /**
          * New transactions cannot begin for a while, because they would be indistinguishable from those lost in a
          * restore.
@@ -46,7 +50,7 @@ record NodeCondition(Kind kind, String detail) {
      * @param lostUntil ids created up to this time may have been decided by a cluster that was lost
      * @param now this node's time
      */
-    static NodeCondition of(LogStatus status, NodeVitals vitals, Instant lostUntil, Instant now) {
+    static NodeCondition of(LogStatus status, NodeVitals vitals, ClusterNodes nodes, Instant lostUntil, Instant now) {
         @Nullable String stuck = vitals.stuckReason();
         if (stuck != null) {
             return new NodeCondition(Kind.SICK, "log: " + stuck);
@@ -89,6 +93,9 @@ record NodeCondition(Kind kind, String detail) {
                     Kind.NO_LEADER,
                     "the leader " + status.leader() + " does not confirm reads of this node: it is unreachable, cannot"
                             + " commit, or its entries do not arrive here");
+        }
+        if (nodes.level() < FeatureLevels.FLOOR) {
+            return new NodeCondition(Kind.LEVEL_TOO_LOW, nodes.explainBelow(FeatureLevels.FLOOR));
         }
         if (!now.isAfter(lostUntil)) {
             return new NodeCondition(

@@ -1,9 +1,7 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.heartbeat.HeartbeatRelay;
-import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.LockService;
-import dev.concordat.coordinator.runtime.Origins;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
@@ -64,11 +62,9 @@ final class LockController {
     private final LockService locks;
     private final Identifiers identifiers;
     private final HeartbeatRelay heartbeats;
-    private final Origins origins;
 
-    LockController(LockService locks, Identifiers identifiers, Coordinator coordinator, HeartbeatRelay heartbeats) {
+    LockController(LockService locks, Identifiers identifiers, HeartbeatRelay heartbeats) {
         this.heartbeats = heartbeats;
-        this.origins = coordinator.origins();
         this.locks = locks;
         this.identifiers = identifiers;
     }
@@ -87,7 +83,7 @@ final class LockController {
         Duration timeout = Objects.requireNonNullElse(request.timeout(), TransactionController.DEFAULT_TIMEOUT);
         Command.Begin begin = new Command.Begin(
                         transaction, request.name(), timeout, ownerOf(request, transaction, http))
-                .withOrigin(origins.ifWritable(Requesters.of(http).origin()));
+                .withOrigin(Requesters.of(http).origin());
         List<LockName> names = request.names().stream().map(LockName::new).toList();
         recordHeartbeatTerms(transaction, http);
         Reply reply = locks.acquire(

@@ -82,11 +82,6 @@ final class ParticipantController {
                 Objects.requireNonNullElse(request.ttl(), DEFAULT_TTL),
                 request.channel(),
                 Objects.requireNonNullElse(request.databases(), List.of()));
-        if (!coordinator.isSupported(registration)) {
-            // Same status as from a version without these fields, so that clients need only one fallback.
-            throw Problem.INVALID_REQUEST.because(
-                    "The fields channel and databases need feature level 5, which the cluster reaches when every node has run a version that supports it. Until then, register with a callback url and without them.");
-        }
         Reply.Leased leased = Rejections.expect(Reply.Leased.class, coordinator.register(registration));
         return viewMapper.of(
                 leased.instance(), cluster, coordinator.applied().table().lostUntil(), coordinator.leaderUrl());

@@ -108,9 +108,7 @@ final class TransactionController {
         String ticket = TicketContext.newTicket();
         GlobalTransaction transaction = Rejections.transactionOrThrow(
                 coordinator.beginWithTicket(request.name(), timeout, ticket, Requesters.of(http)));
-        String context = transaction instanceof Active active && active.calls() != null
-                ? new TicketContext(transaction.id(), cluster.value(), ticket).format()
-                : null;
+        String context = new TicketContext(transaction.id(), cluster.value(), ticket).format();
         return ResponseEntity.created(URI.create("/v1/transactions/" + transaction.id()))
                 .body(new BegunView(viewMapper.of(transaction), context));
     }

@@ -9,7 +9,6 @@ import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.web.auth.Callers;
-import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SagaView;
@@ -98,7 +97,6 @@ final class TurnController {
                 body.claim(),
                 branchConverter.convert(body.branches()),
                 Requesters.of(http).principal());
-        requireTurns();
         return viewMapper.of(TransactionController.committedOrThrow(coordinator.suspend(command)));
     }
 
@@ -117,14 +115,6 @@ final class TurnController {
                 body.claim(),
                 body.timeout(),
                 Requesters.of(http).principal());
-        requireTurns();
         return viewMapper.of(TransactionController.committedOrThrow(coordinator.resume(command)));
-    }
-
-    /** Responds like a node without these routes, so that a starter uses marker branches instead of retrying. */
-    private void requireTurns() {
-        if (!coordinator.supportsTurns()) {
-            throw Problem.NOT_FOUND.because("This path needs feature level 9: upgrade every node of the cluster.");
-        }
     }
 }

@@ -15,7 +15,6 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.TicketContext;
@@ -25,16 +24,21 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The operations of a coordinator node. Every node serves every call, and returns only results that it has applied.
  * Methods block, so call them on virtual threads. Thread-safe.
  *
  * <p>All methods may throw {@link UnavailableException} and {@link OverloadedException}, in which case the call decided
- * nothing. Methods that write may also throw {@link IndeterminateException}, in which case the outcome is unknown and
+ * nothing. Below the {@linkplain FeatureLevels#FLOOR floor}, requests that write throw {@link LevelTooLowException}.
+ * Methods that write may also throw {@link IndeterminateException}, in which case the outcome is unknown and
  * the caller should retry with the same content.
  */
 public final class Coordinator {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(Coordinator.class);
 
     private final LogAccess log;
     private final Origins origins;
@@ -42,7 +46,6 @@ public final class Coordinator {
     private final InquiryFlow inquiryFlow;
     private final CompletionWatch completions;
     private final TransactionIds ids;
-    private final OwnerStamping ownerStamping;
     private final InstantSource clock;
     private final TransactionAdmission transactionAdmission;
 
@@ -66,7 +69,6 @@ public final class Coordinator {
         this.inquiryFlow = new InquiryFlow(log, proposer, clock, origins);
         this.completions = completions;
         this.ids = new TransactionIds(clock);
-        this.ownerStamping = new OwnerStamping(log);
         this.clock = clock;
         this.transactionAdmission = transactionAdmission;
     }
@@ -81,20 +83,17 @@ public final class Coordinator {
         return begin(ids.next(), name, timeout, false, null, requester);
     }
 
-    /** Like {@link #begin}, and lets calls join with the ticket. The transaction gets none unless every node can read that. */
+    /** Like {@link #begin}, and lets calls join with the ticket. */
     public Reply beginWithTicket(@Nullable String name, Duration timeout, String ticket, Requester requester) {
-        String hash = log.isLevelActive(FeatureLevels.TICKETS) ? TicketContext.hashOf(ticket) : null;
-        return begin(ids.next(), name, timeout, false, hash, requester);
+        return begin(ids.next(), name, timeout, false, TicketContext.hashOf(ticket), requester);
     }
 
     /**
      * Begins a saga. Idempotent for a given id.
      *
      * @param id null for a new id
-     * @throws LevelTooLowException if not every node supports sagas
      */
     public Reply beginSaga(@Nullable TransactionId id, @Nullable String name, Duration timeout, Requester requester) {
-        requireSagas();
         return begin(id == null ? ids.next() : id, name, timeout, true, null, requester);
     }
 
@@ -111,27 +110,14 @@ public final class Coordinator {
             throw new RecentlyRestoredException(
                     log.applied().table().lostUntil().instant());
         }
-        return log.apply(new Command.Begin(
-                id,
-                name,
-                timeout,
-                ownerStamping.awaitWritableName(requester.principal()),
-                saga,
-                ticketHash,
-                origins.ifWritable(requester.origin())));
+        return log.apply(
+                new Command.Begin(id, name, timeout, requester.principal(), saga, ticketHash, requester.origin()));
     }
 
-    /**
-     * Adds a branch, or a vote to a branch.
-     *
-     * @throws LevelTooLowException if the branch is held by an instance, and not every node can read that
-     */
+    /** Adds a branch, or a vote to a branch. */
     public Reply enlist(TransactionId id, BranchSpec branch, Requester requester) {
-        if (branch.step()) {
-            requireSagas();
-        }
-        requireLevelFor(List.of(branch));
-        return ownerStamping.execute(requester, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
+        OwnedCall enlist = (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner));
+        return enlist.execute(requester);
     }
 
     /** Records a call whose ticket has been checked. */
@@ -139,12 +125,7 @@ public final class Coordinator {
         return log.apply(report);
     }
 
-    /** Whether every node can read the commands that suspend and resume a saga. */
-    public boolean supportsTurns() {
-        return log.isLevelActive(FeatureLevels.TURNS);
-    }
-
-    /** Suspends a saga, which not even an operator can do for its owner. {@link #supportsTurns} must be true. */
+    /** Suspends a saga, which not even an operator can do for its owner. */
     public Reply suspend(Command.Suspend command) {
         return log.apply(command);
     }
@@ -160,7 +141,6 @@ public final class Coordinator {
      *
      * @return a call that ends with a rejection, or with {@link Reply.Accepted} and the decision, commit or abort.
      *     Failures after the start are thrown when it is ended
-     * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
     public PendingCall<Reply> beginCommit(CommitSpec commitSpec, Requester requester) {
         return beginCommit(commitSpec, requester, null);
@@ -172,17 +152,13 @@ public final class Coordinator {
      */
     public PendingCall<Reply> beginCommit(
             CommitSpec commitSpec, Requester requester, @Nullable Consumer<SharedVoting.Request> sharedVotes) {
-        requireLevelFor(commitSpec.branches());
-        if (commitSpec.calls() != null) {
-            log.requireLevel("A commit with calls", FeatureLevels.TICKETS);
-        }
         transactionAdmission.admit(commitSpec.id(), log.applied());
-        // A node that has just started must query the cluster before it may write the caller's name.
-        boolean ownerWritable = ownerStamping.isWritableWithoutBlocking(requester.principal());
+        // Waiting for the floor blocks, and no branch should prepare for a commit that cannot be written.
+        boolean writable = log.applied().nodes().level() >= FeatureLevels.FLOOR;
         return new CommitCall(
                 commitSpec,
                 requester,
-                ownerWritable ? startFlow(commitSpec, requester.principal(), null, requester, sharedVotes) : null);
+                writable ? startFlow(commitSpec, requester.principal(), null, requester, sharedVotes) : null);
     }
 
     private CommitFlow startFlow(
@@ -195,9 +171,7 @@ public final class Coordinator {
                 log,
                 voting,
                 clock,
-                commitSpec
-                        .withCaller(owner, operator, traceIfSupported(requester.trace()))
-                        .withOrigin(origins.ifWritable(requester.origin())),
+                commitSpec.withCaller(owner, operator, requester.trace()).withOrigin(requester.origin()),
                 sharedVotes);
     }
 
@@ -218,19 +192,20 @@ public final class Coordinator {
             Reply reply = callAsOwner == null ? null : callAsOwner.awaitFirstEntry();
             boolean isComplete = reply != null
                     && commitSpec.awaitCompletion().isZero()
-                    && !OwnerStamping.needsOperatorRetry(reply, requester);
+                    && !OwnedCall.needsOperatorRetry(reply, requester);
             return isComplete ? reply : null;
         }
 
         @Override
         public Reply await() {
-            OwnerStamping.StampedCall blockingCommit = (owner, operator) ->
+            log.requireLevel(FeatureLevels.FLOOR);
+            OwnedCall blockingCommit = (owner, operator) ->
                     startFlow(commitSpec, owner, operator, requester, null).await();
             return awaitCompletion(
                     commitSpec,
                     callAsOwner == null
-                            ? ownerStamping.execute(requester, blockingCommit)
-                            : ownerStamping.retryAsOperatorIfNeeded(callAsOwner.await(), requester, blockingCommit));
+                            ? blockingCommit.execute(requester)
+                            : blockingCommit.retryAsOperatorIfNeeded(callAsOwner.await(), requester));
         }
     }
 
@@ -254,28 +229,21 @@ public final class Coordinator {
      * gets no owner, so that the caller that was about to commit it receives the abort.
      *
      * @param text the caller's reason, for the timeline
-     * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
     public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester requester) {
-        requireLevelFor(branches);
         transactionAdmission.admitAbort(id, log.applied());
-        @Nullable
-        String owner = requester.operator() == null ? ownerStamping.awaitWritableName(requester.principal()) : null;
-        @Nullable String operator = ownerStamping.nameIfWritable(requester.operator());
         // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
         // cluster.
-        String cycle = log.applied().nodes().level() >= FeatureLevels.LOCKS
-                ? AbortPrefix.DEADLOCK.parse(text).orElse(null)
-                : null;
+        String cycle = AbortPrefix.DEADLOCK.parse(text).orElse(null);
         return log.apply(new Command.DecideAbort(
                 id,
                 cycle == null ? AbortReason.REQUESTED : AbortReason.DEADLOCK,
                 cycle == null ? withoutRequestedPrefix(text) : cycle,
                 branches,
-                owner,
-                operator,
-                traceIfSupported(requester.trace()),
-                requester.origin() == null ? origins.of(id) : origins.ifWritable(requester.origin())));
+                requester.operator() == null ? requester.principal() : null,
+                requester.operator(),
+                requester.trace(),
+                requester.origin() == null ? origins.of(id) : requester.origin()));
     }
 
     /** A starter begins its text with its own reason. The timeline already has that one. */
@@ -283,7 +251,7 @@ public final class Coordinator {
         return AbortPrefix.REQUESTED.parse(text).orElse(text);
     }
 
-    /** Returns the source of the origins that commands may carry. */
+    /** Returns the origins that services have reported to this node. */
     public Origins origins() {
         return origins;
     }
@@ -333,23 +301,28 @@ public final class Coordinator {
      * @param operator the requesting operator
      */
     public Reply retry(TransactionId id, String operator) {
-        return log.apply(new Command.Retry(id, ownerStamping.awaitWritableName(operator)));
-    }
-
-    /** Records an operator's action on the cluster, unless some node could not read the entry yet. */
-    public void record(Command.RecordAction action) {
-        if (ownerStamping.awaitWritableName(action.operator()) != null) {
-            log.apply(action);
-        }
+        return log.apply(new Command.Retry(id, operator));
     }
 
     /**
-     * Moves log time back, and returns the state afterwards.
-     *
-     * @throws LevelTooLowException if not every node supports that
+     * Records an operator's action on the cluster. Below the floor it is only logged on this node, so that an operator
+     * can still remove the member that holds the level back.
      */
+    public void record(Command.RecordAction action) {
+        if (log.isLevelActive(FeatureLevels.FLOOR)) {
+            log.apply(action);
+        } else {
+            LOGGER.atWarn()
+                    .addKeyValue("operator", action.operator())
+                    .addKeyValue("action", action.action())
+                    .addKeyValue("subject", action.subject())
+                    .addKeyValue("reason", action.reason())
+                    .log("An operator's action is not recorded in the cluster, because its feature level is too low");
+        }
+    }
+
+    /** Moves log time back, and returns the state afterwards. */
     public CoordinatorState rewind(Command.RewindTime command) {
-        log.requireLevel("Rewinding log time", FeatureLevels.neededBy(command));
         log.apply(command);
         return log.read();
     }
@@ -358,19 +331,13 @@ public final class Coordinator {
         return log.apply(new Command.Resolve(id, branch, resolution));
     }
 
-    /** Registers an instance or renews its lease. {@link #isSupported} must be true for the registration. */
+    /** Registers an instance or renews its lease. */
     public Reply register(Command.Register registration) {
+        if (!ReservedNames.contains(registration.participant())) {
+            log.requireLevel(FeatureLevels.FLOOR);
+        }
         transactionAdmission.admit(registration, log.applied());
         return log.apply(registration);
-    }
-
-    /** Whether every node can read the registration. Waits briefly for the feature level of a cluster that has just started. */
-    public boolean isSupported(Command.Register registration) {
-        return log.isLevelActive(FeatureLevels.neededBy(registration));
-    }
-
-    private void requireSagas() {
-        log.requireLevel("A saga", FeatureLevels.SAGAS);
     }
 
     public Reply deregister(ParticipantName participant, String instance) {
@@ -407,18 +374,5 @@ public final class Coordinator {
     /** Returns the state applied on this node without blocking. Use it for limits and gauges, not for responses. */
     public CoordinatorState applied() {
         return log.applied();
-    }
-
-    /** Returns the trace, or null while some node could not read it. */
-    private @Nullable TraceParent traceIfSupported(@Nullable TraceParent trace) {
-        return log.applied().nodes().level() < FeatureLevels.TRACES ? null : trace;
-    }
-
-    private void requireLevelFor(List<BranchSpec> branches) {
-        LevelTooLowException refusal =
-                LevelTooLowException.refusalOf(branches, log.applied().nodes());
-        if (refusal != null) {
-            throw refusal;
-        }
     }
 }

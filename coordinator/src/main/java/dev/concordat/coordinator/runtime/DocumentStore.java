@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.runtime;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Document;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -10,23 +9,15 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class DocumentStore {
 
     private final LogAccess log;
-    private final String feature;
 
-    /**
-     * Creates the store.
-     *
-     * @param feature names what the documents hold, for error messages
-     */
-    public DocumentStore(LogAccess log, String feature) {
+    public DocumentStore(LogAccess log) {
         this.log = log;
-        this.feature = feature;
     }
 
     /**
      * Stores the content if the document still has the expected version.
      *
      * @return false if another write came first, or has already replaced this one
-     * @throws LevelTooLowException if not every node can read documents
      */
     public boolean write(String key, long expectedVersion, LogTime dueAt, String content) {
         Document document = new Document(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), dueAt, content);
@@ -39,7 +30,6 @@ public final class DocumentStore {
     }
 
     private boolean apply(Command.WriteDocument write) {
-        log.requireLevel(feature, FeatureLevels.neededBy(write));
         log.apply(write);
         return Document.versionOf(log.applied().documents().find(write.key())) == Document.versionOf(write.document());
     }

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.log.LogIndeterminateException;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.NewWork;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Reply;
@@ -156,10 +157,11 @@ public final class GroupCommit implements Proposer {
     }
 
     private CompletableFuture<Reply> enqueue(Command command) {
-        // Reject it here, because in an entry it would also fail the other commands.
-        if (FeatureLevels.neededBy(command) > log.applied().nodes().level()) {
-            return CompletableFuture.failedFuture(
-                    new UnavailableException("not every node can read this command yet", null));
+        // S18: every command passes here, so no member receives one that it cannot read.
+        int requiredLevel = FeatureLevels.neededBy(command);
+        ClusterNodes nodes = log.applied().nodes();
+        if (requiredLevel > nodes.level()) {
+            return CompletableFuture.failedFuture(new LevelTooLowException(requiredLevel, nodes));
         }
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         if (!queue.offer(new QueuedCommand(command, reply, System.nanoTime()))) {

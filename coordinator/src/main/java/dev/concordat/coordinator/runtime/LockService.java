@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.runtime;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -19,8 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The lock operations of a node. Any node serves them, because holders and waiters are in the replicated state. Methods
- * block and fail like those of {@link Coordinator}, and throw {@link LevelTooLowException} until every node supports
- * locks. Thread-safe.
+ * block and fail like those of {@link Coordinator}. Thread-safe.
  */
 public final class LockService {
 
@@ -151,7 +149,6 @@ public final class LockService {
     }
 
     private Reply apply(long requestId, LockOperation operation) {
-        log.requireLevel("A lock", FeatureLevels.LOCKS);
         Command command = new Command.Locking(requestId, operation);
         return joinsLongQueue(operation) ? log.applyWithLinger(command) : log.apply(command);
     }

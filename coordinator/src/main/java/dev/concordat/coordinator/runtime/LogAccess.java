@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -35,6 +36,7 @@ public final class LogAccess {
      * Applies a command.
      *
      * @throws UnavailableException if the log is unavailable; the command had no effect
+     * @throws LevelTooLowException if the feature level is too low for the command, even after a brief wait
      * @throws OverloadedException if a load limit is reached; the command had no effect
      * @throws InsufficientSpaceException if disk space or memory is low; the command had no effect
      * @throws IndeterminateException if the command may have been applied
@@ -80,6 +82,7 @@ public final class LogAccess {
 
         @Override
         public Reply await() {
+            requireLevel(FeatureLevels.neededBy(command));
             return withRetries(plan, () -> {
                 CompletableFuture<Reply> attempt = firstAttempt;
                 firstAttempt = null;
@@ -122,16 +125,15 @@ public final class LogAccess {
 
     /** Whether the feature level is active. Waits briefly for that of a cluster that has just started. */
     boolean isLevelActive(int level) {
-        // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or
-        // waits.
+        // The applied level is also low on a node that has no leader or is catching up. The read then fails or waits.
         return level <= applied().nodes().level()
                 || level <= read().nodes().level()
                 || LevelWait.await(level, () -> applied().nodes());
     }
 
-    void requireLevel(String feature, int level) {
+    void requireLevel(int level) {
         if (!isLevelActive(level)) {
-            throw LevelTooLowException.of(feature, level, applied().nodes());
+            throw new LevelTooLowException(level, applied().nodes());
         }
     }
 

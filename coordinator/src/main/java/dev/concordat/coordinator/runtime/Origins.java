@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.runtime;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.TransactionId;
@@ -12,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supplies the origin for a command. It is null while some node could not read it, so an upgrade fails no request. For aborts
- * that the initiator does not request, this node remembers the origins in the reports of open transactions. Thread-safe.
+ * Remembers the origins in the reports of open transactions, for aborts that the initiator does not request.
+ * Thread-safe.
  */
 public final class Origins {
 
@@ -43,11 +42,6 @@ public final class Origins {
     /** Returns the reported origin of a transaction. Services do not know that of a plain REST caller, and report a placeholder. */
     public synchronized @Nullable Origin of(TransactionId transaction) {
         boolean hasTicket = state.get().table().find(transaction) instanceof Active active && active.calls() != null;
-        return hasTicket ? null : ifWritable(reported.get(transaction));
-    }
-
-    /** Returns the origin that a request has sent. */
-    public @Nullable Origin ifWritable(@Nullable Origin origin) {
-        return origin == null || state.get().nodes().level() < FeatureLevels.ORIGINS ? null : origin;
+        return hasTicket ? null : reported.get(transaction);
     }
 }

@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.runtime;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.TypedRelay;
@@ -9,7 +8,6 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +55,7 @@ public final class SharedUnlistedBranches {
         long current = log.status().term();
         UnlistedBranches.Batch batch = local.after(current == term ? sent : 0, BATCH_SIZE);
         if (!batch.branches().isEmpty()
-                && send(new Request(batch.branches(), null)).isPresent()) {
+                && leader.send(new Request(batch.branches(), null)).isPresent()) {
             term = current;
             sent = batch.position();
         }
@@ -65,18 +63,11 @@ public final class SharedUnlistedBranches {
 
     /** Returns what this node knows, and the leader if it can be reached. */
     public UnlistedList of(TransactionId transaction) {
-        Stream<UnlistedBranch> atLeader =
-                send(new Request(List.of(), transaction.value())).stream().flatMap(list -> list.items().stream());
+        Stream<UnlistedBranch> atLeader = leader.send(new Request(List.of(), transaction.value())).stream()
+                .flatMap(list -> list.items().stream());
         return new UnlistedList(Stream.concat(local.of(transaction.value()).stream(), atLeader)
                 .distinct()
                 .sorted(Comparator.comparing(UnlistedBranch::branch))
                 .toList());
-    }
-
-    /** An older leader fails on an unknown topic, and that would break the connection that relayed polls share. */
-    private Optional<UnlistedList> send(Request request) {
-        return log.applied().nodes().level() < FeatureLevels.UNLISTED_BRANCHES
-                ? Optional.empty()
-                : leader.send(request);
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -12,7 +13,7 @@ import org.pcollections.TreePMap;
  */
 public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
 
-    /** The level of a new cluster. It rises as soon as every node has announced support for a higher one. */
+    /** The level of a new cluster, until its first node has announced itself. */
     public static final int FIRST_LEVEL = 1;
 
     /** The level from which every node can read summaries in a snapshot. */
@@ -80,5 +81,27 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
             common = Math.min(common, existing == null ? level : existing.level());
         }
         return members.isEmpty() ? level : Math.max(level, common);
+    }
+
+    /** Returns those of the members that have announced themselves. */
+    public List<String> announced(List<String> members) {
+        return members.stream()
+                .map(nodes::get)
+                .filter(node -> node != null && node.hasAnnounced())
+                .map(ClusterNode::node)
+                .toList();
+    }
+
+    /** Explains why the given level is not active, and how to reach it. */
+    public String explainBelow(int requiredLevel) {
+        String outdated = nodes.values().stream()
+                .filter(node -> node.hasAnnounced() && node.level() < requiredLevel)
+                .map(node -> node.node() + " (version " + node.build() + ", up to level " + node.level() + ")")
+                .collect(Collectors.joining(", "));
+        return "the cluster is at feature level " + level + ", and level " + requiredLevel + " is required. "
+                + (outdated.isEmpty()
+                        ? "The level rises as soon as the nodes have announced themselves"
+                        : "Upgrade " + outdated
+                                + ", or remove a node that is gone with DELETE /v1/cluster/members/NODE");
     }
 }

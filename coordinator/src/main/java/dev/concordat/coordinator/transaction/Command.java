@@ -297,7 +297,7 @@ public sealed interface Command {
     /**
      * Raises the feature level if all given nodes have announced support for it. Never lowers the level.
      *
-     * @param members every node of the cluster, as known to the leader
+     * @param members the members that must support the level. Any other node stops if it does not
      */
     record RaiseLevel(int level, List<String> members) implements Command {
         public RaiseLevel {

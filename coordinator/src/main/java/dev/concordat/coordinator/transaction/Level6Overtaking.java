@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * The further condition under which a holder passes earlier waiters at feature level 6: a waiter does not inherit the
  * blockers of a waiter that it blocks itself. That takes quadratic time, so it serves only to replay entries of that
- * level and to agree with nodes that are not upgraded yet.
+ * level.
  */
 final class Level6Overtaking {
 

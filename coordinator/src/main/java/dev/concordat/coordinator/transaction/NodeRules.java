@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
-/** Stores the nodes' announcements, and raises the feature level when all nodes support it. */
+/** Stores the nodes' announcements, and raises the feature level when the given nodes support it. */
 final class NodeRules {
 
     private NodeRules() {}

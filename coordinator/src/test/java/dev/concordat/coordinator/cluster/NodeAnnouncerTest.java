@@ -15,6 +15,7 @@ import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.TransactionAdmission;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -28,6 +29,9 @@ class NodeAnnouncerTest {
     private final AtomicInteger requested = new AtomicInteger();
     private final ReplicatedLog unavailable = (ReplicatedLog) Proxy.newProxyInstance(
             ReplicatedLog.class.getClassLoader(), new Class<?>[] {ReplicatedLog.class}, (self, method, arguments) -> {
+                if (method.getName().equals("applied")) {
+                    return CoordinatorState.empty();
+                }
                 requested.incrementAndGet();
                 throw new UnavailableException("no leader", null);
             });

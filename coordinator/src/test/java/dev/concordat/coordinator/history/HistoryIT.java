@@ -124,7 +124,7 @@ class HistoryIT {
 
     @Test
     void originThatArrivesAfterTheRowIsAddedToIt() {
-        log.raiseLevel(FeatureLevels.ORIGINS);
+        log.raiseLevel(FeatureLevels.FLOOR);
         TransactionId id = log.abort(Vote.READ_ONLY, "bank-a");
         awaitRows(1);
 

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
@@ -63,12 +62,6 @@ class DocumentGoldenFilesTest {
         assertThat(documents.byKey()).isEqualTo(Map.of("a", KEPT));
         assertThat(documents.dueAt(LogTime.ZERO, 10)).isEmpty();
         assertThat(documents.dueAt(NOW, 10)).containsExactly("a");
-    }
-
-    @Test
-    void documentsAreNotWrittenBelowLevelEight() {
-        assertThatThrownBy(() -> EntryCodec.encode(new LogEntry("n1", 1, 1, 7, NOW, List.of(CREATE))))
-                .hasMessageContaining("feature level 7");
     }
 
     private static CoordinatorState applied() {

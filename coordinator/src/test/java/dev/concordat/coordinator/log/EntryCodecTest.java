@@ -10,10 +10,8 @@ import dev.concordat.coordinator.log.wire.PolicyRecord;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
-import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.Vote;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -85,13 +83,11 @@ class EntryCodecTest {
     }
 
     @Test
-    void rejectsJointEntriesBelowTheirLevelOrNested() {
+    void rejectsNestedJointEntries() {
         List<byte[]> entries = List.of(EntryCodec.encode(entry(1)), EntryCodec.encode(entry(1)));
-        int level = FeatureLevels.JOINT_ENTRIES;
-        byte[] early = EntryCodec.join(entries, level - 1);
+        int level = FeatureLevels.FLOOR;
         byte[] nested = EntryCodec.join(List.of(entries.getFirst(), EntryCodec.join(entries, level)), level);
 
-        assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(early))).isInstanceOf(UnreadableLogException.class);
         assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(nested))).isInstanceOf(UnreadableLogException.class);
     }
 
@@ -121,34 +117,6 @@ class EntryCodecTest {
                 .isInstanceOf(NewerLevelException.class)
                 .hasMessageContaining("feature level " + (FeatureLevels.supported() + 1))
                 .hasMessageContaining("supports levels up to " + FeatureLevels.supported());
-    }
-
-    @Test
-    void heldBranchIsNotWrittenBelowItsFeatureLevel() {
-        BranchSpec held = new BranchSpec(new BranchId("1"), new ParticipantName("clinic"), null, null, "i-7", false);
-        for (Command command : List.of(
-                new Command.Enlist(Samples.id(1), held, null),
-                new Command.DecideCommit(Samples.id(1), List.of(held)),
-                new Command.DecideAbort(Samples.id(1), AbortReason.REQUESTED, null, List.of(held)))) {
-            LogEntry first = new LogEntry("n1", 1, 1, 1, LogTime.ZERO, List.of(command));
-            LogEntry second = new LogEntry("n1", 1, 1, 2, LogTime.ZERO, List.of(command));
-
-            assertThatThrownBy(() -> EntryCodec.encode(first)).hasMessageContaining("feature level 1");
-            assertThat(EntryCodec.decode(ByteBuffer.wrap(EntryCodec.encode(second))))
-                    .isEqualTo(second);
-        }
-    }
-
-    @Test
-    void traceIsNotWrittenBelowItsFeatureLevel() {
-        TraceParent trace = new TraceParent(0, 1, 2, (byte) 1);
-        for (Command command : List.of(
-                new Command.DecideCommit(Samples.id(1), List.of(), null, null, trace),
-                new Command.DecideAbort(Samples.id(1), AbortReason.REQUESTED, null, List.of(), null, null, trace))) {
-            LogEntry second = new LogEntry("n1", 1, 1, 2, LogTime.ZERO, List.of(command));
-
-            assertThatThrownBy(() -> EntryCodec.encode(second)).hasMessageContaining("feature level 2");
-        }
     }
 
     @Test

@@ -35,6 +35,7 @@ public final class FakeLog implements ReplicatedLog {
     private final Replica replica;
     private @Nullable Long term = 1L;
     private long entries;
+    private long last = Replica.NO_INDEX;
     private long reads;
     private boolean follows;
     private long snapshot = Replica.NO_INDEX;
@@ -45,6 +46,11 @@ public final class FakeLog implements ReplicatedLog {
         this.clock = clock;
         this.replica = new Replica(NODE, 1, List.of(observers));
         replica.notifyLeaderReady(1);
+    }
+
+    /** Replaces the state, as a snapshot does. */
+    public synchronized void install(CoordinatorState state) {
+        replica.install(++last, state);
     }
 
     /** Sets the outcome of the next append only. */
@@ -118,7 +124,7 @@ public final class FakeLog implements ReplicatedLog {
                 .put(bytes)
                 .put(stamp)
                 .flip();
-        replica.apply(entries, EntryCodec.decode(stamped));
+        replica.apply(++last, EntryCodec.decode(stamped));
         entries++;
     }
 
@@ -135,7 +141,6 @@ public final class FakeLog implements ReplicatedLog {
 
     @Override
     public synchronized LogStatus status() {
-        long last = entries - 1;
         LogStatus.RaftRole raftRole = term == null ? LogStatus.RaftRole.FOLLOWER : LogStatus.RaftRole.LEADER;
         return new LogStatus(
                 NODE,
@@ -151,7 +156,7 @@ public final class FakeLog implements ReplicatedLog {
     @Override
     public synchronized long takeSnapshot() {
         replica.beforeSnapshot();
-        snapshot = entries - 1;
+        snapshot = last;
         return snapshot;
     }
 

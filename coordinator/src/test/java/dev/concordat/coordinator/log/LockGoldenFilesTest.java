@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -104,12 +103,5 @@ class LockGoldenFilesTest {
         assertThat(state.table().presumedAborts()).isEmpty();
         assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(state);
         assertThat(written.toByteArray()).isEqualTo(golden);
-    }
-
-    @Test
-    void locksAndTheReasonDeadlockAreNotWrittenBelowLevelSix() {
-        assertThat(ENTRY.commands().subList(2, ENTRY.commands().size())).allSatisfy(command -> assertThatThrownBy(
-                        () -> EntryCodec.encode(new LogEntry("n1", 1, 1, 5, LogTime.ZERO, List.of(command))))
-                .hasMessageContaining("feature level 5"));
     }
 }

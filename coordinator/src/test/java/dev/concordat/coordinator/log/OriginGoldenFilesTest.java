@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -97,12 +96,5 @@ class OriginGoldenFilesTest {
                 .map(header -> header.name() + " in " + header.initiator())
                 .containsOnly("Orders.place in orders");
         assertThat(SnapshotBytes.of(state())).isEqualTo(golden);
-    }
-
-    @Test
-    void originsAreNotWrittenBelowLevelEleven() {
-        assertThat(NAMED).allSatisfy(command -> assertThatThrownBy(
-                        () -> EntryCodec.encode(new LogEntry("n1", 1, 1, 10, LogTime.ZERO, List.of(command))))
-                .hasMessageContaining("feature level 10"));
     }
 }

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -77,12 +76,5 @@ class SagaGoldenFilesTest {
         assertThat(state.table().summaries().size()).isOne();
         assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(state);
         assertThat(SnapshotBytes.of(state)).isEqualTo(golden);
-    }
-
-    @Test
-    void sagasAreNotWrittenBelowLevelEight() {
-        assertThat(List.of(BEGIN, step(OPEN, "1"))).allSatisfy(command -> assertThatThrownBy(
-                        () -> EntryCodec.encode(new LogEntry("n1", 1, 1, 7, LogTime.ZERO, List.of(command))))
-                .hasMessageContaining("feature level 7"));
     }
 }

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -107,12 +106,5 @@ class TicketGoldenFilesTest {
         assertThat(committed.timeline().isSummary()).isTrue();
         assertThat(committed.header().calls()).isOne();
         assertThat(SnapshotBytes.of(summarized())).isEqualTo(golden);
-    }
-
-    @Test
-    void ticketsAreNotWrittenBelowLevelTen() {
-        assertThat(List.of(begin(OPEN), REPORT, COMMIT)).allSatisfy(command -> assertThatThrownBy(
-                        () -> EntryCodec.encode(new LogEntry("n1", 1, 1, 9, LogTime.ZERO, List.of(command))))
-                .hasMessageContaining("feature level 9"));
     }
 }

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -67,12 +66,5 @@ class TurnGoldenFilesTest {
         assertThat(state.table().longestRunningSagas(2)).map(saga -> saga.id()).containsExactly(RUNNING);
         assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(state);
         assertThat(SnapshotBytes.of(state)).isEqualTo(golden);
-    }
-
-    @Test
-    void turnsAreNotWrittenBelowLevelNine() {
-        assertThat(List.of(SUSPEND, RESUME)).allSatisfy(command -> assertThatThrownBy(
-                        () -> EntryCodec.encode(new LogEntry("n1", 1, 1, 8, LogTime.ZERO, List.of(command))))
-                .hasMessageContaining("feature level 8"));
     }
 }

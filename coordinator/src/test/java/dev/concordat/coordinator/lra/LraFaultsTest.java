@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.coordinator.dispatch.BackOff;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.FakeLog;
+import dev.concordat.coordinator.log.InitialStates;
 import dev.concordat.coordinator.runtime.LogAccess;
-import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Reply;
@@ -43,11 +43,8 @@ class LraFaultsTest {
     private static final class LeaderDied extends RuntimeException {}
 
     @BeforeEach
-    void raiseLevel() {
-        log.append(List.of(
-                        new Command.AnnounceNode(new ClusterNode("n1", "http://n1", 8, "1")),
-                        new Command.RaiseLevel(8, List.of("n1"))))
-                .join();
+    void startAtTheFloor() {
+        log.install(InitialStates.atFloor());
     }
 
     @Test

@@ -3,9 +3,12 @@ package dev.concordat.coordinator.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.LogStatus.RaftRole;
 import dev.concordat.coordinator.observability.NodeCondition.Kind;
+import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.coordinator.transaction.ClusterNodes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +25,17 @@ class NodeConditionTest {
     @Test
     void aLeaderThatHasAppliedEverythingIsReady() {
         assertThat(kind(status("n1", RaftRole.LEADER, true))).isEqualTo(Kind.READY);
+    }
+
+    @Test
+    void aNodeBelowTheFloorIsNotReadyAndNamesTheOlderMember() {
+        ClusterNodes nodes = ClusterNodes.of(10, List.of(new ClusterNode("n3", "http://n3", 10, "0.9.0")));
+
+        NodeCondition condition =
+                NodeCondition.of(status("n1", RaftRole.LEADER, true), vitals, nodes, Instant.EPOCH, NOW);
+
+        assertThat(condition.kind().wireName()).isEqualTo("level-too-low");
+        assertThat(condition.detail()).contains("Upgrade n3 (version 0.9.0, up to level 10)");
     }
 
     @Test
@@ -104,7 +118,7 @@ class NodeConditionTest {
     }
 
     private NodeCondition of(LogStatus status, Instant lostUntil) {
-        return NodeCondition.of(status, vitals, lostUntil, NOW);
+        return NodeCondition.of(status, vitals, ClusterNodes.of(FeatureLevels.FLOOR, List.of()), lostUntil, NOW);
     }
 
     @Test

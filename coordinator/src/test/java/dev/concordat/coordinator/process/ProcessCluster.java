@@ -111,10 +111,10 @@ final class ProcessCluster implements AutoCloseable {
                 .withOptions(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
     }
 
-    /** Starts this build on a node's directory, expecting startup to fail, and returns the exit code. */
-    int runUntilExit(int node) throws IOException {
+    /** Starts a build on a node's directory, expecting startup to fail, and returns the exit code. */
+    int runUntilExit(int node, @Nullable Path build) throws IOException {
         Files.deleteIfExists(log(node));
-        start(node, null);
+        start(node, build);
         assertThatCode(() -> process(node).awaitExit(Duration.ofSeconds(60)))
                 .as(() -> output(node))
                 .doesNotThrowAnyException();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Tests a rolling upgrade of three processes under load, to a version with one more feature level that the test
  * creates. No commit is lost or rejected, the level rises once the last node is replaced, and a downgrade is then
- * impossible (S18).
+ * impossible (S18). Also tests members whose version is below the floor.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("exhaustive")
@@ -28,6 +28,9 @@ class RollingUpgradeIT {
 
     private static final int PRESENT = FeatureLevels.supported();
     private static final int NEXT = PRESENT + 1;
+    private static final int BELOW_FLOOR = FeatureLevels.FLOOR - 1;
+    private static final String READINESS = "/actuator/health/readiness";
+    private static final String LOCK = "{\"holder\":\"job\",\"ttl\":\"1m\"}";
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -86,41 +89,59 @@ class RollingUpgradeIT {
         for (String id : load.acknowledged()) {
             assertThat(cluster.get(1, "/v1/transactions/" + id)).as(id).contains("\"decision\":\"commit\"");
         }
-        assertThat(cluster.runUntilExit(0)).isEqualTo(1);
+        assertThat(cluster.runUntilExit(0, null)).isEqualTo(1);
         assertThat(cluster.output(0))
                 .contains("is of feature level " + NEXT + ", and this version supports levels up to " + PRESENT)
                 .contains("start this node with the version that the other nodes run");
     }
 
-    /** Held branches need level 2, so none is written while any member cannot read it. */
     @Test
-    void heldBranchIsRejectedUntilTheLastOlderNodeIsUpgraded() throws Exception {
-        Path firstLevel = OtherVersion.supporting(1, directory.resolve("previous"));
+    void olderMembersStopAllWritesUntilTheyAreUpgradedOrRemoved() throws Exception {
+        Path older = OtherVersion.supporting(BELOW_FLOOR, directory.resolve("older"));
+        ProcessCluster cluster = new ProcessCluster(directory);
+        nodes = cluster;
+        cluster.start(1, older);
+        cluster.start(2, older);
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(1, READINESS))
+                .contains("n2 (version", "n3 (version"));
+        cluster.stop(1);
+        cluster.start(0, null);
+
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(0, READINESS))
+                .contains("level-too-low"));
+        assertThat(cluster.send(0, "PUT", "/v1/locks/a", LOCK))
+                .contains("/concordat/problems/unavailable", "level " + FeatureLevels.FLOOR + " is required")
+                .contains("Upgrade n2 (version", "n3 (version");
+        assertThat(cluster.get(0, "/v1/cluster")).contains("\"leader\"", "\"n3\"");
+
+        cluster.start(1, null);
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(1, READINESS))
+                .contains("Upgrade n3 (version"));
+        cluster.stop(2);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.send(0, "DELETE", "/v1/cluster/members/n3", ""))
+                .contains("\"members\""));
+
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.send(0, "PUT", "/v1/locks/a", LOCK))
+                .contains("\"token\":"));
+    }
+
+    @Test
+    void absentMemberWithAnOlderVersionStopsWhenItJoins() throws Exception {
+        Path older = OtherVersion.supporting(BELOW_FLOOR, directory.resolve("older"));
         ProcessCluster cluster = new ProcessCluster(directory);
         nodes = cluster;
         cluster.start(0, null);
         cluster.start(1, null);
-        cluster.start(2, firstLevel);
-        cluster.awaitReady(TIMEOUT);
-        String held = "{\"branches\":[{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"gone\"}]}";
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
+                        cluster.send(0, "PUT", "/v1/locks/a", LOCK))
+                .contains("\"token\":"));
 
-        for (int node = 0; node < 2; node++) {
-            assertThat(cluster.post(node, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
-                    .contains("/concordat/problems/unavailable")
-                    .contains("needs feature level 2, and the cluster is at level 1")
-                    .contains("Upgrade node n3");
-        }
+        assertThat(cluster.runUntilExit(2, older)).isNotZero();
 
-        String lock = "{\"holder\":\"job\",\"ttl\":\"1m\"}";
-        assertThat(cluster.send(0, "PUT", "/v1/locks/a", lock))
-                .contains("A lock needs feature level 6", "Upgrade node n3");
-
-        cluster.stop(2);
-        cluster.start(2, null);
-        cluster.awaitReady(TIMEOUT);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.levels()).containsOnly(PRESENT));
-        assertThat(cluster.post(2, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
-                .contains("participant-unreachable");
-        assertThat(cluster.send(2, "PUT", "/v1/locks/a", lock)).contains("\"token\":");
+        assertThat(cluster.output(2))
+                .contains("is of feature level " + FeatureLevels.FLOOR + ", and this version supports levels up to "
+                        + BELOW_FLOOR)
+                .contains("start this node with the version that the other nodes run");
+        assertThat(cluster.send(1, "PUT", "/v1/locks/b", LOCK)).contains("\"token\":");
     }
 }

@@ -3,7 +3,6 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.PollRequest;
@@ -56,8 +55,6 @@ class CommitsTest {
                 "--concordat.security.token-file=" + tokens,
                 "--concordat.security.rate-limit=50",
                 "--management.observations.key-values.region=north");
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     @AfterAll

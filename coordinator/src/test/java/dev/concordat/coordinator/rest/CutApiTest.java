@@ -125,7 +125,6 @@ class CutApiTest {
     @Test
     void commandGatesEveryClusterThatAParticipantUses(@TempDir Path directory) {
         try (RunningNode east = RunningNode.start(directory, "--concordat.cluster-id=east")) {
-            eventually(() -> east.log().applied().nodes().level(), level -> level == FeatureLevels.supported());
             try (CountingParticipant here = new CountingParticipant(NODES.get(2), "both", true, "concordat", "east");
                     CountingParticipant there = new CountingParticipant(east, "both", true)) {
                 eventually(() -> snapshot("both"), output -> output.contains("also uses cluster 'east'"));

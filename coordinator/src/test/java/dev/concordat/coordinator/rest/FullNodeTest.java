@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.health.HeapMonitor;
 import dev.concordat.coordinator.health.NodeVitals;
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.internal.TicketContext;
@@ -77,7 +76,6 @@ class FullNodeTest {
         service = new LraParticipantServer();
         node = RunningNode.start(
                 directory, "--concordat.lra.enabled=true", "--spring.main.sources=" + FakeHeap.class.getName());
-        await().until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     @Test

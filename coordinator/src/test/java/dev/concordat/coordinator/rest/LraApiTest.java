@@ -3,7 +3,6 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,7 +53,6 @@ class LraApiTest {
     @BeforeAll
     static void startNode() throws IOException {
         node = startNodeWith("--concordat.lra.enabled=true");
-        await().atMost(TIMEOUT).until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     private static RunningNode startNodeWith(String... arguments) throws IOException {

@@ -3,7 +3,6 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.verification.support.CoordinatorNode;
 import java.io.IOException;
@@ -176,7 +175,7 @@ class LraClusterTest {
             nodes.add(RunningNode.startUnready(
                     members.get(i).with("--concordat.lra.enabled=" + (i < 2), "--concordat.raft.election-timeout=2s")));
         }
-        nodes.forEach(LraClusterTest::awaitLevel);
+        nodes.forEach(node -> node.awaitReadiness(200));
         await().atMost(TIMEOUT).untilAsserted(() -> {
             Response transfer = nodes.getFirst().post("/v1/cluster/leader", "{\"node\":\"n2\"}");
             assertThat(nodes.getFirst().log().status().leader())
@@ -189,12 +188,7 @@ class LraClusterTest {
         nodes.add(RunningNode.start(
                 directory.resolve(name),
                 Stream.concat(Stream.of(ENABLED), Stream.of(arguments)).toArray(String[]::new)));
-        awaitLevel(nodes.getLast());
         return nodes.getLast();
-    }
-
-    private static void awaitLevel(RunningNode node) {
-        await().atMost(TIMEOUT).until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     private static String start(RunningNode node, String query) {

@@ -2,7 +2,6 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.SnapshotCodec;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
@@ -27,7 +26,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import javax.management.JMException;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,7 +64,6 @@ class OpenSagasBenchmark {
 
     private static RunningNode start(Path directory, FixedResultParticipant bank) {
         RunningNode node = RunningNode.start(directory);
-        Awaitility.await().until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
         node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
         return node;
     }

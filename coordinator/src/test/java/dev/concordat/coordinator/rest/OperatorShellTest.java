@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.log.BackupCodec;
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LockOperation;
@@ -392,7 +391,6 @@ class OperatorShellTest {
 
     @Test
     void listAndShowHaveTheNameTheInitiatorAndTheCause() {
-        await().until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
         String id = node.newId().value();
         String cause = "the work failed: com.example." + "deep.".repeat(30) + "NotFound";
         node.send(

@@ -3,7 +3,6 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.OriginHeader;
 import java.nio.file.Path;
@@ -32,7 +31,6 @@ class OriginApiTest {
     @BeforeAll
     static void start() {
         node = RunningNode.start(directory);
-        await().until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     @AfterAll

@@ -2,7 +2,6 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,9 +51,6 @@ class OwnershipMatrixTest {
                 operator     operator            the-token-of-operator
                 """);
         node = RunningNode.start(directory.resolve("data"), "--concordat.security.token-file=" + tokens);
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     @AfterAll

@@ -3,7 +3,6 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.cli.Shell;
-import dev.concordat.coordinator.log.FeatureLevels;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -40,7 +39,6 @@ class SagaApiTest {
     static void start() {
         node = RunningNode.start(
                 directory, "--concordat.security.operator-token=0perator", "--concordat.max-saga-lifetime=40d");
-        eventually(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
     }
 
     @AfterAll

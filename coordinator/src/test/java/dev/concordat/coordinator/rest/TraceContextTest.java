@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.concordat.coordinator.log.FeatureLevels;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,8 +50,6 @@ class TraceContextTest {
             exchange.close();
         });
         participant.start();
-        await().until(() ->
-                node.get("/actuator/info").response().body().contains("\"active\":" + FeatureLevels.supported()));
     }
 
     @AfterAll

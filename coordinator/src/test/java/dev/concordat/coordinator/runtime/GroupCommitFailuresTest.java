@@ -3,6 +3,7 @@ package dev.concordat.coordinator.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.log.InitialStates;
 import dev.concordat.coordinator.log.LogIndeterminateException;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogRefusedException.Reason;
@@ -132,7 +133,7 @@ class GroupCommitFailuresTest {
 
         @Override
         public CoordinatorState applied() {
-            return CoordinatorState.empty();
+            return InitialStates.atFloor();
         }
 
         @Override

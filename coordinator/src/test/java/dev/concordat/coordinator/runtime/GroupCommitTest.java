@@ -3,6 +3,7 @@ package dev.concordat.coordinator.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.log.InitialStates;
 import dev.concordat.coordinator.log.LogEntry;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogStatus;
@@ -351,6 +352,7 @@ class GroupCommitTest {
 
         SlowLog() {
             Replica replica = new Replica("n1", 1, List.of());
+            replica.install(0, InitialStates.atFloor());
             Command begin = new Command.Begin(BEGUN, null, Duration.ofMinutes(1), null);
             replica.apply(1, new LogEntry("n1", 1, 1, 1, new LogTime(BEGUN.createdAtMillis()), List.of(begin)));
             state = replica.applied().state();

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.BranchSpec;
-import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.BranchId;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Counts the reads, rounds and log entries of commits whose branches are held. */
@@ -47,17 +45,8 @@ class HeldCommitCostTest {
             fixture.clock,
             new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
 
-    private long entriesBefore;
-
-    @BeforeEach
-    void raiseTheLevel() {
-        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 2, "0.2.0"));
-        fixture.coordinator.raiseLevel(2, List.of("n1"));
-        entriesBefore = fixture.log.entries();
-    }
-
     private long entries() {
-        return fixture.log.entries() - entriesBefore;
+        return fixture.log.entries();
     }
 
     private PendingCall<Reply> beginInBatch(TransactionId of, BranchSpec... branches) {

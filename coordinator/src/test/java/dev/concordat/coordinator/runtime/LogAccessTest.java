@@ -3,6 +3,7 @@ package dev.concordat.coordinator.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.log.InitialStates;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
@@ -142,7 +143,7 @@ class LogAccessTest {
 
         @Override
         public CoordinatorState applied() {
-            return CoordinatorState.empty();
+            return InitialStates.atFloor();
         }
 
         @Override

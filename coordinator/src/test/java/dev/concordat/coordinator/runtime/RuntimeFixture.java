@@ -2,8 +2,10 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.FakeLog;
+import dev.concordat.coordinator.log.InitialStates;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
@@ -45,6 +47,11 @@ final class RuntimeFixture {
             new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
 
     RuntimeFixture() {
+        this(InitialStates.atFloor());
+    }
+
+    RuntimeFixture(CoordinatorState initial) {
+        log.install(initial);
         feed.subscribe(completions);
     }
 

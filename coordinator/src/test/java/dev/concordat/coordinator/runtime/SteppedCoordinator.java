@@ -1,8 +1,9 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.transaction.Branch;
-import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -88,21 +89,18 @@ public final class SteppedCoordinator {
 
     /** Submits the command as a client request. */
     public void submit(Command command, ResultHandler<Reply> handler) {
-        List<BranchSpec> named = command instanceof Command.Enlist enlist
-                ? List.of(enlist.branch())
-                : command instanceof Command.DecideAbort abort ? abort.branches() : List.of();
-        if (!isRefused(named, handler)) {
+        if (!isRefused(FeatureLevels.neededBy(command), handler)) {
             apply(command, handler);
         }
     }
 
-    private boolean isRefused(List<BranchSpec> named, ResultHandler<?> handler) {
-        LevelTooLowException refusal =
-                LevelTooLowException.refusalOf(named, log.applied().nodes());
-        if (refusal != null) {
-            schedule.after(0, () -> handler.failed().accept(refusal));
+    private boolean isRefused(int requiredLevel, ResultHandler<?> handler) {
+        ClusterNodes nodes = log.applied().nodes();
+        boolean refused = requiredLevel > nodes.level();
+        if (refused) {
+            schedule.after(0, () -> handler.failed().accept(new LevelTooLowException(requiredLevel, nodes)));
         }
-        return refusal != null;
+        return refused;
     }
 
     private void apply(Command command, ResultHandler<Reply> handler) {
@@ -146,7 +144,7 @@ public final class SteppedCoordinator {
     }
 
     public void commit(CommitSpec order, ResultHandler<Reply> handler) {
-        if (isRefused(order.branches(), handler)) {
+        if (isRefused(FeatureLevels.FLOOR, handler)) {
             return;
         }
         CommitPlan plan = new CommitPlan(order, schedule.nanos());
@@ -160,7 +158,7 @@ public final class SteppedCoordinator {
         private final List<ResultHandler<Reply>> awaitingVotes = new ArrayList<>();
 
         public void commit(CommitSpec order, ResultHandler<Reply> handler) {
-            if (isRefused(order.branches(), handler)) {
+            if (isRefused(FeatureLevels.FLOOR, handler)) {
                 return;
             }
             CommitPlan plan = new CommitPlan(order, schedule.nanos());

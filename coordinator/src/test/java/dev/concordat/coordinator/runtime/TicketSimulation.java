@@ -54,7 +54,7 @@ final class TicketSimulation {
 
     private static final LogTime NOW = new LogTime(1_750_000_000_000L);
     private static final TransactionId ID = TransactionId.of(NOW.millis(), new byte[10]);
-    private static final int LEVEL = FeatureLevels.TICKETS;
+    private static final int LEVEL = FeatureLevels.FLOOR;
     private static final Reply CALLS_MISSING = new Reply.Rejected(new Rejection.CallsMissing(ID));
 
     /** A broken rule, and the start of the message that reports it. */

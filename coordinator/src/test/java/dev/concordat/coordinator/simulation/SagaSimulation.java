@@ -111,8 +111,8 @@ final class SagaSimulation {
 
     /** Runs the seed, and throws an {@link AssertionError} if a property is violated. */
     void run() {
-        apply(new Command.AnnounceNode(new ClusterNode("n1", "http://n1", FeatureLevels.TURNS, "test")));
-        apply(new Command.RaiseLevel(FeatureLevels.TURNS, List.of("n1")));
+        apply(new Command.AnnounceNode(new ClusterNode("n1", "http://n1", FeatureLevels.FLOOR, "test")));
+        apply(new Command.RaiseLevel(FeatureLevels.FLOOR, List.of("n1")));
         apply(new Command.AdoptPolicy(new Policy(MAX_LIFETIME, MAX_LIFETIME)));
         electLeader();
         for (int i = 0; i < SAGAS; i++) {

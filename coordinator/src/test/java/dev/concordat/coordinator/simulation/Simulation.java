@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.BranchState;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -70,7 +71,7 @@ final class Simulation {
     /** Time to roll back the duplicate that follows the last purge. */
     private static final long AFTER_PURGING = 25_000;
 
-    private static final int LEVEL = SimulationContext.LEVEL;
+    private static final int LEVEL = FeatureLevels.FLOOR;
 
     private Simulation(long seed, @Nullable Mutation mutation, Coverage coverage, boolean verbose) {
         this.context = new SimulationContext(seed, mutation, coverage, verbose);
@@ -153,8 +154,7 @@ final class Simulation {
         }
         Command policy = new Command.AdoptPolicy(new Policy(LIFETIME, retention));
         adopt(policy);
-        if (context.holds) {
-            // Raise the feature level to one that supports held branches.
+        if (context.holds || context.first.nodes().level() < LEVEL) {
             raise(0);
         }
         for (SimulatedService service : context.allServices()) {

@@ -1,13 +1,11 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.log.FeatureLevels;
-import dev.concordat.coordinator.transaction.ClusterNodes;
+import dev.concordat.coordinator.log.InitialStates;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.StateMachineVariant;
 import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +15,6 @@ final class SimulationContext {
 
     /** The time on every correct clock when the simulation begins. */
     static final long START = 1_750_000_000_000L;
-
-    /** The newest feature level. */
-    static final int LEVEL = 3;
 
     /** Commits are grouped in one of this many seeds, which leaves the others unchanged. */
     private static final int GROUPING = 8;
@@ -40,7 +35,7 @@ final class SimulationContext {
     /** The transport for orders in negative seeds; null in the others, which use callbacks. */
     final @Nullable Polling polling;
 
-    /** The initial state of the cluster, at the newest level in three of four seeds. */
+    /** The initial state of the cluster, at the floor in three of four seeds. */
     final CoordinatorState first;
 
     final SimulatedNode[] nodes = new SimulatedNode[Network.NODES];
@@ -84,25 +79,10 @@ final class SimulationContext {
         this.checks = new SafetyChecks(this);
         this.network = new Network(this);
         this.locks = Math.floorMod(seed, 4) == 0 && Math.floorMod(seed, 64) > 48;
-        this.first =
-                Math.floorMod(seed, 4) == 1 ? CoordinatorState.empty() : atLevel(locks ? FeatureLevels.LOCKS : LEVEL);
+        this.first = Math.floorMod(seed, 4) == 1 ? CoordinatorState.empty() : InitialStates.atFloor();
         this.core = Mutation.coreOf(mutation);
         this.raft = new RaftModel(this);
         this.polling = seed < 0 ? new Polling(this) : null;
-    }
-
-    private static CoordinatorState atLevel(int level) {
-        CoordinatorState empty = CoordinatorState.empty();
-        return CoordinatorState.restore(
-                empty.policy(),
-                empty.now(),
-                empty.horizon(),
-                empty.table().lostUntil(),
-                ClusterNodes.of(level, List.of()),
-                List.of(),
-                List.of(),
-                List.of(),
-                Map.of());
     }
 
     List<SimulatedService> allServices() {

@@ -121,7 +121,6 @@ final class TrainingRun implements AutoCloseable {
                     "outcomes",
                     "{\"inquiries\":[{\"transaction\":\"" + transaction + "\",\"branch\":\"1\"}]}");
         }
-        // Last, because a new cluster accepts polling instances only after it has raised its feature level.
         PollingWorkload polling = new PollingWorkload(node, ids::next);
         for (int i = 0; i < ROUNDS; i++) {
             polling.runRound();

@@ -91,7 +91,7 @@ final class AppendBatcher {
         return gate.pass(() -> commandsOf(request), () -> enqueue(server, request));
     }
 
-    /** Returns the gate that the entries of all nodes pass, whatever their version. */
+    /** Returns the gate that the entries of all nodes pass. */
     CommitGate gate() {
         return gate;
     }
@@ -107,7 +107,8 @@ final class AppendBatcher {
 
     private CompletableFuture<RaftClientReply> enqueue(
             RaftClientAsynchronousProtocol server, RaftClientRequest request) {
-        if (level.getAsInt() < FeatureLevels.JOINT_ENTRIES || queue.size() >= MAX_WAITING) {
+        // Below the floor, nodes write only the first level, which has no joint entries.
+        if (level.getAsInt() < FeatureLevels.FLOOR || queue.size() >= MAX_WAITING) {
             return submit(server, () -> request);
         }
         CompletableFuture<RaftClientReply> response = new CompletableFuture<>();

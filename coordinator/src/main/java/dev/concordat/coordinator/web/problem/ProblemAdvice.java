@@ -72,6 +72,9 @@ public final class ProblemAdvice {
     public static ProblemException problemOf(Exception failure) {
         return switch (failure) {
             case ProblemException problem -> problem;
+            case LevelTooLowException levelTooLow ->
+                Problem.UNAVAILABLE.because(
+                        "Nothing was decided by this call, because " + levelTooLow.getMessage() + ". Then retry.");
             case UnavailableException unavailable ->
                 Problem.UNAVAILABLE.because(
                         "No leader could be reached, so nothing was decided by this call: retry on this node or"
@@ -81,8 +84,6 @@ public final class ProblemAdvice {
             case ShuttingDownException stopping ->
                 Problem.UNAVAILABLE.because(
                         "No lock was acquired, because this node is shutting down: retry on another node.");
-            case LevelTooLowException levelTooLow ->
-                Problem.UNAVAILABLE.because(levelTooLow.getMessage() + " Nothing was decided by this call.");
             case InsufficientSpaceException noSpace ->
                 Problem.UNAVAILABLE.because("Rejected before anything was decided, because free space is low ("
                         + noSpace.getMessage() + "): retry later with the same body, or on another node.");

@@ -37,7 +37,7 @@ class AppendBatcherTest {
     private final List<RaftClientRequest> sent = new CopyOnWriteArrayList<>();
 
     private final List<CompletableFuture<RaftClientReply>> responses = new ArrayList<>();
-    private final AtomicInteger level = new AtomicInteger(FeatureLevels.JOINT_ENTRIES);
+    private final AtomicInteger level = new AtomicInteger(FeatureLevels.FLOOR);
     private final AtomicBoolean others = new AtomicBoolean();
     private final AppendBatcher appends = appends(InProcessCluster.TIMEOUT);
     private long calls;
@@ -137,7 +137,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void doesNotJoinEntriesBelowTheRequiredFeatureLevel() throws IOException {
+    void doesNotJoinEntriesBelowTheFloor() throws IOException {
         level.decrementAndGet();
 
         for (int i = 0; i < 5; i++) {

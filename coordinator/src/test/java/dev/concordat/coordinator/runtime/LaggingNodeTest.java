@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
-import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Header;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
@@ -19,19 +19,16 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests ownership checks on a node that has just started: it already accepts calls, but has applied only old entries.
+ * Tests a node that has just started: it already accepts calls, but has applied only old entries.
  */
-class OwnerStampingTest {
+class LaggingNodeTest {
 
     private final RuntimeFixture fixture = new RuntimeFixture();
     private final Coordinator late;
     private final TransactionId id;
 
-    OwnerStampingTest() {
-        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 2, "0.2.0"));
-        ReplicatedLog behind = new LaggingLog(fixture.log, fixture.log.applied());
-        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 3, "0.3.0"));
-        fixture.coordinator.raiseLevel(3, List.of("n1"));
+    LaggingNodeTest() {
+        ReplicatedLog behind = new LaggingLog(fixture.log, CoordinatorState.empty());
         Proposer proposer = new GroupCommit(behind, Runnable::run, () -> false);
         late = new Coordinator(
                 new LogAccess(behind, proposer, RuntimeFixture.SHORT),
@@ -58,6 +55,17 @@ class OwnerStampingTest {
     void laggingNodeRejectsADecisionByAnUnnamedCaller() {
         assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), requester(Header.ANONYMOUS))))
                 .isEqualTo(new Rejection.NotOwner(id));
+    }
+
+    @Test
+    void laggingNodeCommitsForTheOwner() {
+        CommitSpec commit =
+                new CommitSpec(id, List.of(RuntimeFixture.branch("1", null)), Duration.ofSeconds(5), Duration.ZERO);
+
+        assertThat(RuntimeFixture.decided(
+                                late.beginCommit(commit, requester("alice")).await())
+                        .decision())
+                .isEqualTo(Decision.COMMIT);
     }
 
     /** A log whose applied state is stale until a read. */
