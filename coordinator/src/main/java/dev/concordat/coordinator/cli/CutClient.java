@@ -76,9 +76,6 @@ record CutClient(ClusterClient first, List<ClusterClient> others) {
     }
 
     private static <T> T read(CoordinatorResponse response, Class<T> type) {
-        if (response.slug().equals("not-found")) {
-            throw new ClientFailure("These coordinators do not support snapshots", "Upgrade all of them");
-        }
         return Json.wire().read(response.result().toString(), type);
     }
 }

@@ -37,7 +37,7 @@ final class LocksCommand implements ShellCommand {
         return Verdict.CLEAN;
     }
 
-    /** Returns null if they are not available: only a leader has them, and an older version has none. */
+    /** Returns null if they are not available: only a leader has them. */
     private static @Nullable JsonNode deadlocks(Session session) {
         try {
             CoordinatorResponse response = session.coordinators().get("v1/deadlocks", "items");

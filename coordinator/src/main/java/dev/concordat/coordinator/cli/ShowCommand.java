@@ -55,7 +55,7 @@ final class ShowCommand implements ShellCommand {
                         .orElse("");
     }
 
-    /** Returns none if the request fails, as at an older node or with a client's token: the rest is still worth showing. */
+    /** Returns none if the request fails, as with a client's token: the rest is still worth showing. */
     private static List<BranchRef> unlisted(Session session, TransactionView view) {
         if (!"commit".equals(view.decision())) {
             return List.of();

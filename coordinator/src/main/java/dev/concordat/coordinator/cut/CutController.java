@@ -145,7 +145,6 @@ final class CutController {
     }
 
     private static ProblemException noLeader() {
-        return Problem.UNAVAILABLE.because(
-                "No leader that supports cuts could be reached: try again after the failover or the upgrade.");
+        return Problem.UNAVAILABLE.because("No leader could be reached: try again after the failover.");
     }
 }

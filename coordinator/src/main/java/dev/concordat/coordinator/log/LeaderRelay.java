@@ -8,7 +8,6 @@ import java.util.function.UnaryOperator;
  * Sends a request to the leader over the connections between nodes, without a log entry. Thread-safe.
  *
  * <p>Not promised: that the receiving node is still the leader, or that a request without a response did not arrive.
- * Versions before feature level 5 return an empty response.
  */
 public interface LeaderRelay {
 

@@ -21,7 +21,7 @@ public final class SharedRelay {
         CUTS("#cuts "),
         UNLISTED("#unlisted "),
         HEARTBEATS("#heartbeats "),
-        /** Must be last. It has no prefix, as in feature level 5. */
+        /** Must be last, because it has no prefix. */
         POLLS("");
 
         private final String prefix;

@@ -37,7 +37,7 @@ public final class TypedRelay<Q, R> {
         relay.serve(this::serve);
     }
 
-    /** Returns the leader's response; empty if it cannot be reached or is of an older version. */
+    /** Returns the leader's response; empty if it cannot be reached. */
     public Optional<R> send(Q request) {
         return execute(request, isLeader.getAsBoolean());
     }

@@ -29,7 +29,6 @@ import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.ReceiptsHeader;
-import dev.concordat.protocol.internal.StarterAgent;
 import dev.concordat.protocol.internal.TicketContext;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -47,7 +46,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -122,9 +120,7 @@ final class TransactionController {
         if (!mayRead(Callers.of(http), transaction)) {
             throw Rejections.problem(new Rejection.NotOwner(transaction.id()));
         }
-        return StarterAgent.NAME.equals(http.getHeader(HttpHeaders.USER_AGENT))
-                ? viewMapper.forStarter(transaction)
-                : viewMapper.of(transaction);
+        return viewMapper.of(transaction);
     }
 
     /** If a called service began a transaction with a lock, its initiator is unknown until the decision. */
@@ -179,8 +175,7 @@ final class TransactionController {
             HttpServletRequest http,
             @Nullable Consumer<SharedVoting.Request> sharedVotes) {
         TransactionId transaction = identifiers.transaction(id);
-        // A client that sends this header repeats the request for as long as it wants to wait. Older versions need the
-        // wait in the body.
+        // A client that sends this header repeats the request for as long as it wants to wait.
         boolean awaitsDelivery = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
         Duration await = awaitsDelivery || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
         CommitSpec commitSpec = new CommitSpec(

@@ -13,10 +13,8 @@ import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.transaction.Turn;
-import dev.concordat.coordinator.transaction.TurnMarkers;
 import dev.concordat.coordinator.transaction.Undelivered;
 import dev.concordat.protocol.AbortReason;
-import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.LeaseView;
@@ -24,13 +22,10 @@ import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionView;
-import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -44,23 +39,6 @@ public final class ViewMapper {
         this.clock = clock;
     }
 
-    public TransactionView of(GlobalTransaction transaction) {
-        return of(transaction, List.of());
-    }
-
-    /** Adds the marker branch without which a starter of release 0.4 would not resume a suspended saga (ADR 84). */
-    TransactionView forStarter(GlobalTransaction transaction) {
-        BranchId marker = transaction instanceof Active saga && saga.isSaga() ? TurnMarkers.missingIn(saga) : null;
-        if (marker == null) {
-            return of(transaction);
-        }
-        String readOnly = Vote.READ_ONLY.wireName();
-        return of(
-                transaction,
-                List.of(new BranchView(
-                        marker.value(), "concordat", readOnly, readOnly, 0, null, null, null, null, null, null)));
-    }
-
     static SagaView turnOf(Active saga) {
         Turn turn = saga.turn();
         return new SagaView(
@@ -72,7 +50,7 @@ public final class ViewMapper {
                 instant(turn.expiresAt()));
     }
 
-    private TransactionView of(GlobalTransaction transaction, List<BranchView> added) {
+    public TransactionView of(GlobalTransaction transaction) {
         AbortReason reason = reasonOf(transaction);
         TraceParent trace = transaction.header().trace();
         return new TransactionView(
@@ -89,9 +67,8 @@ public final class ViewMapper {
                 transaction instanceof Finished finished
                         ? finished.completedAt().instant()
                         : null,
-                Stream.concat(
-                                transaction.branches().all().stream().map(branch -> of(transaction, branch)),
-                                added.stream())
+                transaction.branches().all().stream()
+                        .map(branch -> of(transaction, branch))
                         .toList(),
                 transaction.timeline().events().stream().map(ViewMapper::of).toList(),
                 transaction.timeline().isSummary() ? true : null,

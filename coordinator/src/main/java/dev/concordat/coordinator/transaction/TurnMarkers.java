@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interprets the read-only branches {@code suspended.n} and {@code resumed.n}, with which starters take turns below feature
- * level 9, and that of release 0.4 at any level (ADR 84).
+ * Interprets the read-only branches {@code suspended.n} and {@code resumed.n}, which hold the turns of a saga
+ * in the logs and snapshots of earlier releases (ADR 84).
  */
 public final class TurnMarkers {
 
@@ -26,7 +26,7 @@ public final class TurnMarkers {
         return id.value().startsWith(SUSPENDED) || id.value().startsWith(RESUMED);
     }
 
-    /** Returns the id of the marker that a starter needs to see in order to resume the saga; null if none is missing. */
+    /** Returns the id of the marker that a suspension by command has left out; null if none is missing. */
     public static @Nullable BranchId missingIn(Active saga) {
         int claims = count(saga, RESUMED);
         return saga.turn().suspended() && count(saga, SUSPENDED) <= claims
@@ -60,14 +60,14 @@ public final class TurnMarkers {
         if (!turn.suspended() || !id.equals(RESUMED + (count(saga, RESUMED) + 1))) {
             return state.rejected(new Rejection.BranchConflict(saga.id(), marker.branch()));
         }
-        // The starter counts both kinds, so the marker that it was shown becomes real.
-        BranchId shown = missingIn(saga);
+        // The markers of both kinds alternate, so the one that was left out is added too.
+        BranchId missing = missingIn(saga);
         return EnlistmentRules.add(
                 state,
                 saga.with(turn.next(marker.instance(), state.now(), expiryOf(marker.instance()))),
-                shown == null
+                missing == null
                         ? List.of(marker)
-                        : List.of(new BranchSpec(shown, marker.participant(), null, Vote.READ_ONLY), marker));
+                        : List.of(new BranchSpec(missing, marker.participant(), null, Vote.READ_ONLY), marker));
     }
 
     private static @Nullable String latestClaim(Active saga) {

@@ -52,14 +52,4 @@ class ProblemPagesTest {
                 .contains("id=\"nobody-leads\"");
         assertThat(node.get("/concordat/problems/no-such").slug()).isEqualTo("not-found");
     }
-
-    @Test
-    void olderStarterGetsTheProblemTypeThatItKnows() {
-        String[] headers = {
-            "User-Agent", "Java-http-client/21.0.4", "Accept", "application/json, application/problem+json"
-        };
-
-        assertThat(node.get("/v1/transactions", headers).text("type"))
-                .isEqualTo("urn:concordat:problem:unauthenticated");
-    }
 }

@@ -143,7 +143,7 @@ class SagaApiTest {
     }
 
     @Test
-    void suspensionIsVisibleInTheSagasViewAndTheMetricsAndAsAMarkerOnlyToStarters() {
+    void suspensionIsVisibleInTheSagasViewAndTheMetrics() {
         String id = beginSaga();
         String saga = "/v1/sagas/" + id;
         assertThat(node.get("/v1/sagas").response().body()).contains(id);
@@ -154,10 +154,6 @@ class SagaApiTest {
         assertThat(node.get("/v1/sagas").response().body()).doesNotContain(id);
         assertThat(gauge("concordat_sagas_suspended")).isOne();
         assertThat(node.get("/v1/transactions/" + id).json().path("branches")).isEmpty();
-        assertThat(node.send("GET", "/v1/transactions/" + id, null, "User-Agent", "concordat-starter")
-                        .json()
-                        .findValuesAsString("branch"))
-                .containsExactly("suspended.1");
 
         String resume = "{\"turn\":1,\"claim\":\"a\",\"timeout\":\"5m\"}";
         assertThat(node.post(saga + "/resume", resume).status()).isEqualTo(200);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * address}).
  *
  * @param returned id of the order that the closed connection did not receive
- * @param consents whether the poll consents to cuts; null from an older node
+ * @param consents whether the poll consents to cuts; null unless the request is a poll
  */
 record ChannelRequest(
         @Nullable PollRequest poll,

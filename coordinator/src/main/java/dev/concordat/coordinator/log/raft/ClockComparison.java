@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Reads the other voters' system clocks every second, and sets the {@link ClusterClock}. Thread-safe. */
 final class ClockComparison implements AutoCloseable {
 
-    /** The response is the epoch milliseconds as text. No node name has this form, so older versions return nothing. */
+    /** The response is the epoch milliseconds as text. No node name has this form. */
     static final String QUERY = "?clock";
 
     /** Like {@link #QUERY}, for the time that the node has agreed with a majority. The response is empty if it has none. */
@@ -106,8 +106,7 @@ final class ClockComparison implements AutoCloseable {
             long received = ClusterClock.monotonicMillis();
             if (reply.isSuccess() && received - sent <= ClusterClock.TOLERANCE_MILLIS) {
                 String text = reply.getMessage().getContent().toStringUtf8();
-                // An older version accepts any leader's time, so it counts as agreeing with this node.
-                long offset = text.isEmpty() ? ownOffset() : Long.parseLong(text) - (sent + received) / 2;
+                long offset = Long.parseLong(text) - (sent + received) / 2;
                 readings.put(voter.getId(), new Reading(offset, received));
                 update();
             }

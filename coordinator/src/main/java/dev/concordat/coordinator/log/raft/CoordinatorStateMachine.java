@@ -222,7 +222,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     /**
      * Responds to a query. An empty query is a linearizable read, for which only the time of the response matters.
      * {@link #FREE_SPACE_QUERY} checks for free disk space. Any other text is a node name, and checks whether that node has
-     * announced itself, so a version that does not know a query responds with no.
+     * announced itself.
      */
     @Override
     public CompletableFuture<Message> query(Message request) {

@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.web.problem;
 
-import dev.concordat.protocol.ProblemType;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +19,4 @@ record ProblemView(
         String detail,
         @Nullable String transaction,
         @Nullable String reason,
-        @Nullable String history) {
-
-    /** Returns a copy with the older form of the type, a name and not a link, for clients that compare against it. */
-    ProblemView withLegacyType() {
-        URI name = URI.create(ProblemType.NAME + ProblemType.slugOf(type.toString()));
-        return new ProblemView(name, title, status, detail, transaction, reason, history);
-    }
-}
+        @Nullable String history) {}

@@ -40,17 +40,7 @@ public final class ProblemWriter {
         if (view.history() != null) {
             response.setHeader(HttpHeaders.LINK, "<" + view.history() + ">; rel=\"archives\"");
         }
-        send(problem, mapper.writeValueAsBytes(isOlderStarter(request) ? view.withLegacyType() : view), response);
-    }
-
-    /**
-     * Detects a starter version that predates the problem pages, by headers that no other client sends. Such a starter
-     * treats an unfamiliar type as a proxy's response and the outcome as unknown, and services are upgraded after the
-     * coordinators.
-     */
-    private static boolean isOlderStarter(HttpServletRequest request) {
-        return "application/json, application/problem+json".equals(request.getHeader(HttpHeaders.ACCEPT))
-                && String.valueOf(request.getHeader(HttpHeaders.USER_AGENT)).startsWith("Java-http-client/");
+        send(problem, mapper.writeValueAsBytes(view), response);
     }
 
     static void send(ProblemException problem, byte[] body, HttpServletResponse response) throws IOException {
