@@ -1820,10 +1820,10 @@ components:
         context:
           type: string
           description: The value for the header Concordat-Transaction of each call.
-            Keep it secret. It is absent while a node of the cluster runs a version
-            before 0.8
+            Keep it secret.
       required:
       - branches
+      - context
       - createdAt
       - status
       - timeline
