@@ -38,7 +38,6 @@ x-service-environment: &service-environment
   SERVER_ADDRESS: 0.0.0.0
   SPRING_DATASOURCE_USERNAME: concordat
   SPRING_DATASOURCE_PASSWORD: *password
-  CONCORDAT_DEFAULTS: "2027-3"
   CONCORDAT_COORDINATOR_URLS: http://n1:8700,http://n2:8700,http://n3:8700
   CONCORDAT_COORDINATOR_TOKEN: *token
   CONCORDAT_PROPAGATION_SECRETS: ${TRANSACTION_SECRET:?set it in .env to a value from openssl rand -hex 32}

@@ -20,8 +20,6 @@ spec:
         - name: orders
           image: orders
           env:
-            - name: CONCORDAT_DEFAULTS
-              value: "2027-3"
             - name: CONCORDAT_COORDINATOR_URLS
               value: http://concordat-nodes.concordat:8700
             # This service's line in the file "tokens".

@@ -34,7 +34,6 @@ management:
       probes:
         enabled: true
 concordat:
-  defaults: 2027-3
   coordinator:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
   participant:

@@ -42,7 +42,6 @@ management:
       probes:
         enabled: true
 concordat:
-  defaults: 2027-3
   timeout: ${transfer.timeout:10s}
   # Stores a rejection under its Idempotency-Key without the coordinators. Transfers always use two phases.
   one-phase-commit: true

@@ -1,5 +1,4 @@
 concordat:
-  defaults: 2027-3
   # Each test begins its own local transactions inside the global one.
   participant.missing-transactional: allow
   participant.writes-outside: allow

@@ -47,7 +47,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Tests code of a monolith in a service with {@code concordat.single-transaction}: exception handlers, locks and retries. */
+/** Tests code of a monolith in a service : exception handlers, locks and retries. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")

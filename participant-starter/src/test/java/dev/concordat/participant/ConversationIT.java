@@ -409,16 +409,16 @@ class ConversationIT {
     }
 
     @Test
-    void participantMayHoldByConfigurationAndRollsBackAtShutdown() throws Exception {
+    void participantRollsBackItsConversationAtShutdown() throws Exception {
         RunningNotes other = RunningNotes.start(
                 bank.database(),
                 "bank",
                 coordinator,
                 "concordat.participant.instance=i-9",
-                "concordat.participant.prepare=on-request",
                 "concordat.participant.drain=300ms");
-        HttpResponse<String> optedIn = other.client().call("/write/a", earlyPrepareHeader("1", TIME));
-        assertThat(branches(optedIn)).contains("instance=\"i-9.").doesNotContain("vote");
+        HttpResponse<String> held =
+                other.client().call("/write/a", earlyPrepareHeader("1", TIME) + ";prepare=on-request");
+        assertThat(branches(held)).contains("instance=\"i-9.").doesNotContain("vote");
         assertThat(sessions()).hasSize(1);
 
         other.close();

@@ -193,7 +193,6 @@ class RestartWithMigrationIT {
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
-                "--concordat.defaults=2027-3",
                 "--concordat.participant.missing-transactional=allow",
                 "--concordat.coordinator.urls=" + coordinator.url(),
                 "--concordat.recovery.interval=50ms",

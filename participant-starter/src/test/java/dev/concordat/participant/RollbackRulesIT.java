@@ -1,20 +1,30 @@
 package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchException;
 import static org.junit.jupiter.api.Named.named;
 
 import dev.concordat.participant.internal.support.Closing;
+import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
+import dev.concordat.participant.internal.transaction.branch.OwningCluster;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Journeys.Work;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.NotesApplication;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.text.ParseException;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -26,12 +36,9 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -109,11 +116,6 @@ class RollbackRulesIT {
         public void early(Work work) throws Exception {
             work.run();
         }
-
-        @GlobalTransactional
-        public void careless(Work work) throws Exception {
-            work.run();
-        }
     }
 
     @RestController
@@ -135,14 +137,14 @@ class RollbackRulesIT {
 
     @BeforeAll
     void start() {
-        // With the recommended settings, every exception aborts whatever these two configure.
-        allExceptions = start(AllExceptions.class, "all", RunningNotes.EARLY_PREPARE);
-        ownRules = start(OwnRules.class, "own", RunningNotes.EARLY_PREPARE);
+        // These two run in a saga. In any other transaction, every exception aborts whatever they configure.
+        allExceptions = start(AllExceptions.class, "all");
+        ownRules = start(OwnRules.class, "own");
         single = start(Plain.class, "single");
     }
 
-    private RunningNotes start(Class<?> application, String name, String... properties) {
-        return RunningNotes.start(application, PostgresServer.shared().createDatabase(), name, coordinator, properties);
+    private RunningNotes start(Class<?> application, String name) {
+        return RunningNotes.start(application, PostgresServer.shared().createDatabase(), name, coordinator);
     }
 
     @AfterAll
@@ -157,14 +159,7 @@ class RollbackRulesIT {
                 named("both annotations", (app, work) -> app.bean(Journeys.class)
                         .runInBoth(work)),
                 named("early prepare", (app, work) -> app.bean(Methods.class).early(work)),
-                named("template", (app, work) -> execute(app, GlobalTransactionOptions.DEFAULTS, work)),
-                named(
-                        "key",
-                        (app, work) -> execute(
-                                app,
-                                GlobalTransactionOptions.DEFAULTS.withIdempotencyKey(
-                                        UUID.randomUUID().toString()),
-                                work)));
+                named("template", (app, work) -> execute(app, GlobalTransactionOptions.DEFAULTS, work)));
     }
 
     private static void execute(RunningNotes application, GlobalTransactionOptions options, Work work)
@@ -175,17 +170,37 @@ class RollbackRulesIT {
         });
     }
 
-    /** Writes and then throws. Returns whether the transaction committed, and checks that the caller got the exception. */
+    /** Writes and then throws. Returns whether the transaction can commit, and checks that the caller got the exception. */
     private boolean commits(RunningNotes application, Style style, Exception failure) {
         application.clear();
         coordinator.reset();
-        assertThatThrownBy(() -> style.run(application, () -> {
+        Runnable failing = () -> assertThatThrownBy(() -> style.run(application, () -> {
                     application.bean(Notes.class).write(UUID.randomUUID().toString());
                     throw failure;
                 }))
                 .isSameAs(failure);
+        if (!application.equals(single)) {
+            return keepsASagaOpen(failing);
+        }
+        failing.run();
         return coordinator.decisions().stream()
                 .anyMatch(request -> request.path().endsWith("/commit"));
+    }
+
+    /** Runs work whose methods join a transaction with the rules of a saga, and returns whether that can still commit. */
+    private static boolean keepsASagaOpen(Runnable work) {
+        BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("saga"), false);
+        BranchScope scope = new BranchScope(
+                new TransactionIds(Clock.systemUTC()).next(),
+                registry,
+                Duration.ofMinutes(1),
+                System::nanoTime,
+                new TransactionRules(false, PrepareMode.ON_RETURN),
+                OwningCluster.STANDARD);
+        try (BranchScope.Binding binding = scope.bind()) {
+            work.run();
+        }
+        return registry.rollbackCause().isEmpty();
     }
 
     @ParameterizedTest
@@ -217,6 +232,14 @@ class RollbackRulesIT {
     @MethodSource("styles")
     void anyExceptionAbortsASingleTransaction(Style style) {
         assertThat(commits(single, style, new IOException())).isFalse();
+    }
+
+    @Test
+    void anyExceptionAbortsUnderAKey() {
+        GlobalTransactionOptions once = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey("once");
+
+        assertThat(commits(single, (app, work) -> execute(app, once, work), new IOException()))
+                .isFalse();
     }
 
     /** Lets a callback of an injected client throw an exception that the client's method does not declare. */
@@ -294,11 +317,7 @@ class RollbackRulesIT {
 
     @Test
     void caughtExceptionOfAJoiningMethodAborts() {
-        List.of(single, allExceptions).forEach(RollbackRulesIT::assertCaughtExceptionAborts);
-    }
-
-    private static void assertCaughtExceptionAborts(RunningNotes application) {
-        Journeys journeys = application.bean(Journeys.class);
+        Journeys journeys = single.bean(Journeys.class);
         Work failing = () -> {
             throw new IOException();
         };
@@ -307,7 +326,7 @@ class RollbackRulesIT {
                         () -> assertThatThrownBy(() -> journeys.run(failing)).isInstanceOf(IOException.class)))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
         assertThatThrownBy(() -> journeys.run(
-                        () -> assertThatThrownBy(() -> execute(application, GlobalTransactionOptions.DEFAULTS, failing))
+                        () -> assertThatThrownBy(() -> execute(single, GlobalTransactionOptions.DEFAULTS, failing))
                                 .isInstanceOf(IOException.class)))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
     }
@@ -350,8 +369,10 @@ class RollbackRulesIT {
     }
 
     @Test
-    void joiningMethodOfACalleeInheritsTheCallersRules() throws Exception {
-        callSwallowingCallee(allExceptions);
+    void joiningMethodOfACalleeInheritsTheCallersRules() {
+        assertThat(keepsASagaOpen(() -> assertThatCode(() -> callSwallowingCallee(allExceptions))
+                        .doesNotThrowAnyException()))
+                .isTrue();
 
         assertThatThrownBy(() -> callSwallowingCallee(single))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
@@ -368,20 +389,5 @@ class RollbackRulesIT {
         } finally {
             ownRules.clear();
         }
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void commitAfterAnUnlistedExceptionWarnsOncePerMethod(CapturedOutput output) {
-        for (int i = 0; i < 2; i++) {
-            commits(ownRules, (app, work) -> app.bean(Methods.class).careless(work), new IOException());
-            commits(ownRules, (app, work) -> app.bean(Methods.class).tolerating(work), new IOException());
-            commits(ownRules, (app, work) -> app.bean(Methods.class).toleratingLocally(work), new IOException());
-        }
-
-        assertThat(output.getOut().lines().filter(line -> line.contains("committed although its method threw")))
-                .singleElement()
-                .asString()
-                .contains("WARN", "careless", "java.io.IOException");
     }
 }

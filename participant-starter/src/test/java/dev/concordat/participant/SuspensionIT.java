@@ -49,14 +49,10 @@ class SuspensionIT {
 
     @BeforeAll
     void start() {
-        startWith("concordat.participant.requires-new=independent");
-    }
-
-    private void startWith(String setting) {
         app = RunningNotes.start(
                 "app",
                 coordinator,
-                setting,
+                "concordat.participant.requires-new=independent",
                 "spring.datasource.hikari.auto-commit=false",
                 "spring.jpa.properties.hibernate.connection.provider_disables_autocommit=true");
         app.execute("create table parcel (id bigint primary key, version bigint not null, text text)");
@@ -259,16 +255,20 @@ class SuspensionIT {
         assertThat(coordinator.decisions()).isEmpty();
     }
 
-    /** Each local transaction prepares when it ends, and its caller decides whether REQUIRES_NEW is independent. */
+    /** Each local transaction prepares when it ends. */
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-    class WithoutDefaults {
+    class WithEarlyPrepare {
 
         @BeforeAll
-        void restart() {
-            app.close();
-            startWith(RunningNotes.EARLY_PREPARE);
+        void selectEarlyPrepare() {
+            journeys = app.create(Journeys.Early.class);
+        }
+
+        @AfterAll
+        void selectConversations() {
+            journeys = app.bean(Journeys.class);
         }
 
         @Test

@@ -222,8 +222,8 @@ public final class GlobalTransactionOptions {
     /**
      * Returns whether these options make the exception abort the transaction. The rule for the closest superclass
      * applies; without a matching rule, unchecked exceptions abort, and in a saga checked ones too. An {@code
-     * ExecutionException} also aborts if its cause does, unless a rule names it. The application's transaction
-     * configuration and {@code concordat.single-transaction} can make further checked exceptions abort.
+     * ExecutionException} also aborts if its cause does, unless a rule names it. A running transaction also
+     * aborts on the checked exceptions that no rule matches.
      */
     public boolean abortsOn(Throwable thrown) {
         ExceptionRules rules = new ExceptionRules(values.rollbackFor, values.noRollbackFor);

@@ -9,9 +9,8 @@ import java.lang.annotation.Target;
 
 /**
  * Runs a method, or each public method of a class, in a distributed transaction. The local transactions of this service
- * and of the services that it calls commit together or not at all. Set {@code concordat.defaults}, which turns on
- * {@code concordat.single-transaction}: every statement then joins, and any exception aborts. While that property is off,
- * writes need {@code @Transactional}.
+ * and of the services that it calls commit together or not at all. Every statement joins, and any exception aborts.
+ * In a saga and with {@link Prepare#ON_RETURN}, writes need {@code @Transactional}.
  *
  * <p>Add it beside {@code @Transactional}, and that transaction extends to the services that it calls. It begins no local
  * transaction itself, so without {@code @Transactional} JPA does not save changed entities. A method that only calls other
@@ -44,9 +43,8 @@ public @interface GlobalTransactional {
     Propagation propagation() default Propagation.REQUIRED;
 
     /**
-     * Exceptions that abort, in addition to {@link RuntimeException}, {@link Error}, those on which the application's
-     * {@code @Transactional} rolls back, and an {@code ExecutionException} whose cause aborts. In a saga and with {@code
-     * concordat.single-transaction}, all exceptions abort.
+     * Exceptions that abort although {@link #noRollbackFor()} lists a superclass, or although they are checked and follow a
+     * saga's {@code suspend()}. All other exceptions abort without being listed.
      */
     Class<? extends Throwable>[] rollbackFor() default {};
 
@@ -55,13 +53,13 @@ public @interface GlobalTransactional {
 
     /**
      * Whether the transaction may commit although a call got no usable response. That call's work is then aborted while
-     * the rest commits. A conversation, the default with {@code concordat.single-transaction}, still aborts if another call has
+     * the rest commits. A conversation, which is the default, still aborts if another call has
      * left work in an open branch, because the lost call may have written there too. That does not apply to a call that never
      * connected.
      */
     boolean tolerateLostCalls() default false;
 
-    /** When participants prepare. Use {@link Prepare#ON_REQUEST} if later calls must see the writes of earlier ones. */
+    /** When participants prepare. Use {@link Prepare#ON_RETURN} to hold no connection between calls. */
     Prepare prepare() default Prepare.DEFAULT;
 
     /**

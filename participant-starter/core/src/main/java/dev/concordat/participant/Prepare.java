@@ -2,10 +2,7 @@ package dev.concordat.participant;
 
 /** Selects when the participants of a global transaction prepare their work. */
 public enum Prepare {
-    /**
-     * Uses {@link #ON_REQUEST} with {@code concordat.single-transaction}, and otherwise {@code concordat.prepare}, which
-     * defaults to {@link #ON_RETURN}. A saga always uses {@code concordat.prepare}.
-     */
+    /** Uses {@link #ON_REQUEST}, and in a saga {@link #ON_RETURN}. */
     DEFAULT,
 
     /**

@@ -36,7 +36,6 @@ class DatabaseConflictIT {
                                     "--spring.datasource.url=" + database.url(),
                                     "--spring.datasource.username=" + database.user(),
                                     "--spring.datasource.password=" + database.password(),
-                                    "--concordat.defaults=2027-3",
                                     "--concordat.coordinator.urls=" + coordinator.url(),
                                     "--concordat.participant.lease-ttl=1s")
                             .close())

@@ -252,7 +252,6 @@ class InjectionByClassIT {
                         "--spring.autoconfigure.exclude=" + RunningNotes.RESILIENCE4J,
                         "--spring.cloud.refresh.enabled=true",
                         "--main.pool.pool-name=main",
-                        "--concordat.defaults=2027-3",
                         "--concordat.coordinator.urls=" + coordinator.url());
     }
 

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
@@ -50,7 +49,6 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.mock.http.client.MockClientHttpResponse;
 import org.springframework.web.client.RestClient;
-import org.springframework.web.client.RestClientException;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -75,7 +73,7 @@ class RemovedInterceptorsTest {
         server.start();
     }
 
-    /** The last segment of the path is a status, or names the response. */
+    /** The last segment of the path names the response. */
     private void respond(HttpExchange exchange) throws IOException {
         received.add(Stream.of(TransactionHeader.NAME, ReadOnlyHeader.NAME)
                 .filter(exchange.getRequestHeaders()::containsKey)
@@ -91,9 +89,7 @@ class RemovedInterceptorsTest {
         } else if (kind.equals("stripped")) {
             exchange.getResponseHeaders().set("Vary", TransactionHeader.NAME);
         }
-        if (!kind.equals("lost")) {
-            exchange.sendResponseHeaders(kind.matches("\\d+") ? Integer.parseInt(kind) : 204, -1);
-        }
+        exchange.sendResponseHeaders(204, -1);
         exchange.close();
     }
 
@@ -102,40 +98,9 @@ class RemovedInterceptorsTest {
         server.stop(0);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "2027"})
-    void earlyDefaultsOnlyWarnOfAListedServerWithoutTheStarter(String defaults, CapturedOutput output) {
-        run(defaults, beans -> {
-            assertThat(abortOf(() -> restoredClients(beans).forEach(client -> client.accept(listed))))
-                    .isEmpty();
-            assertThat(output.getAll())
-                    .containsOnlyOnce("responded without Concordat-Branches")
-                    .doesNotContain(STILL_PARTICIPATES, NOT_PROPAGATED);
-        });
-    }
-
     @Test
-    void earlyDefaultsLetTheCallerCatchTheFailuresOfSuchAServer() {
-        run("2027", beans -> {
-            RestTemplate client = withToken(beans);
-
-            assertThat(abortOf(() -> fail(client, "/404"))).isEmpty();
-            assertThat(abortOf(() -> fail(client, "/504")))
-                    .as("a proxy in front of an unknown server")
-                    .contains("lost-call");
-            assertThat(abortOf(() -> fail(client, "/lost"))).contains("lost-call");
-            assertThat(abortOf(() -> {
-                        post(client, listed);
-                        fail(client, "/504");
-                        fail(client, "/lost");
-                    }))
-                    .isEmpty();
-        });
-    }
-
-    @Test
-    void earlyDefaultsAbortIfAParticipantsVotesAreMissing() {
-        run("2027", beans -> {
+    void abortsIfAParticipantsVotesAreMissing() {
+        run(beans -> {
             RestTemplate client = withToken(beans);
 
             assertThat(abortOf(() -> post(client, listed + "/stripped"))).contains("no-participant");
@@ -145,9 +110,9 @@ class RemovedInterceptorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2027, false", "2027-2, true", "2027-3, true"})
-    void abortsAtAListedServerWithoutTheStarterOtherwise(String defaults, boolean replaced) {
-        run(defaults, beans -> {
+    @ValueSource(booleans = {false, true})
+    void abortsAtAListedServerWithoutTheStarter(boolean replaced) {
+        run(beans -> {
             RestTemplate client = replaced
                     ? withToken(beans)
                     : beans.getBean(RestTemplateBuilder.class).build();
@@ -156,19 +121,17 @@ class RemovedInterceptorsTest {
         });
     }
 
-    @ParameterizedTest
-    @CsvSource({"2027, none", "2027-2, Concordat-Read-Only"})
-    void unlistedHostGetsTheMarkerOnlyWithLaterDefaults(String defaults, String header) {
-        run(defaults, beans -> assertThat(
-                        abortOf(() -> restoredClients(beans).forEach(client -> client.accept(unlisted))))
+    @Test
+    void unlistedHostGetsTheMarker() {
+        run(beans -> assertThat(abortOf(() -> restoredClients(beans).forEach(client -> client.accept(unlisted))))
                 .isEmpty());
 
-        assertThat(received).containsExactly(header, header, header);
+        assertThat(received).hasSize(3).containsOnly(ReadOnlyHeader.NAME);
     }
 
     @Test
-    void consistentReadStillRejectsAnUnlistedHost() {
-        run("2027", beans -> {
+    void consistentReadRejectsAnUnlistedHost() {
+        run(beans -> {
             try (BranchScope.Binding read = BranchScope.ofSnapshot(mock(SnapshotHeader.class), System::nanoTime)
                     .bind()) {
                 assertThatThrownBy(() -> post(withToken(beans), unlisted))
@@ -179,7 +142,7 @@ class RemovedInterceptorsTest {
 
     @Test
     void restoredClientWarnsOnceThatItParticipates(CapturedOutput output) {
-        run("2027-3", beans -> assertThat(abortOf(() -> restoredClients(beans).forEach(client -> {
+        run(beans -> assertThat(abortOf(() -> restoredClients(beans).forEach(client -> {
                     client.accept(listed + "/participant");
                     client.accept(listed + "/participant");
                 })))
@@ -192,7 +155,7 @@ class RemovedInterceptorsTest {
 
     @Test
     void clientThatCannotBeRestoredWarnsOnceInATransaction(CapturedOutput output) {
-        run("2027-3", beans -> {
+        run(beans -> {
             RestTemplateBuilder templates =
                     beans.getBean(RestTemplateBuilder.class).requestFactory(() -> new SimpleClientHttpRequestFactory());
             RestTemplate cleared = templates.build();
@@ -227,7 +190,7 @@ class RemovedInterceptorsTest {
 
     @Test
     void intactClientsDoNotWarn(CapturedOutput output) {
-        run("2027-3", beans -> {
+        run(beans -> {
             RestClient.Builder clients =
                     beans.getBean(RestClient.Builder.class).requestFactory(new SimpleClientHttpRequestFactory());
             ClientHttpRequestInterceptor cache =
@@ -247,12 +210,11 @@ class RemovedInterceptorsTest {
         assertThat(output).doesNotContain(NOT_PROPAGATED, STILL_PARTICIPATES);
     }
 
-    private void run(String defaults, Consumer<ApplicationContext> test) {
+    private void run(Consumer<ApplicationContext> test) {
         new ApplicationContextRunner()
                 .withPropertyValues(
                         "spring.application.name=travel",
                         "concordat.coordinator.urls=" + ClosedPort.URL,
-                        "concordat.defaults=" + defaults,
                         "concordat.propagation.hosts=" + listed,
                         "concordat.propagation.excluded-hosts=" + excluded)
                 .withConfiguration(AutoConfigurations.of(
@@ -297,10 +259,6 @@ class RemovedInterceptorsTest {
         RestTemplate template = beans.getBean(RestTemplateBuilder.class).build();
         template.setInterceptors(List.of(TOKEN));
         return template;
-    }
-
-    private void fail(RestTemplate client, String path) {
-        assertThatThrownBy(() -> post(client, listed + path)).isInstanceOf(RestClientException.class);
     }
 
     private static void post(RestTemplate client, String url) {

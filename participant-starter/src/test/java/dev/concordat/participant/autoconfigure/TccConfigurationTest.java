@@ -74,28 +74,11 @@ class TccConfigurationTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void reportsIgnoredResultsAtTheStartAndAtEachFalse(CapturedOutput output) {
+    void falseFailsTheHandlerAndOtherResultsAreReported(CapturedOutput output) {
         application.withBean(SeataStyle.class).run(context -> {
-            assertThat(output).contains("SeataStyle.commit, returns=boolean", "SeataStyle.rollback, returns=int");
-
-            context.getBean(SeataStyle.class).hold();
-            context.getBean(SeataStyle.class).hold();
-
-            assertThat(output.getAll().lines().filter(line -> line.contains("handler returned false")))
-                    .hasSize(2);
+            assertThat(output).contains("returns=int").doesNotContain("returns=boolean");
+            assertThatThrownBy(context.getBean(SeataStyle.class)::hold).hasMessageContaining("returned false");
         });
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void falseFailsTheHandlerWithSingleTransaction(CapturedOutput output) {
-        application
-                .withPropertyValues("concordat.single-transaction=true")
-                .withBean(SeataStyle.class)
-                .run(context -> {
-                    assertThat(output).contains("returns=int").doesNotContain("returns=boolean");
-                    assertThatThrownBy(context.getBean(SeataStyle.class)::hold).hasMessageContaining("returned false");
-                });
     }
 
     static class Handlers {

@@ -30,11 +30,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -74,8 +72,6 @@ import reactor.core.scheduler.Schedulers;
 class CallsIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private RunningNotes recommended;
-    private RunningNotes withoutDefaults;
     private RunningNotes travel;
     private RunningNotes hotel;
     private Journeys journeys;
@@ -90,17 +86,11 @@ class CallsIT {
                 "hotel",
                 coordinator,
                 "concordat.participant.requires-new=join");
-        recommended = startTravel("concordat.defaults=2027-3");
-        withoutDefaults = startTravel(RunningNotes.EARLY_PREPARE);
-    }
-
-    private RunningNotes startTravel(String defaults) {
-        return RunningNotes.start(
+        travel = RunningNotes.start(
                 CallsApplication.class,
                 PostgresServer.shared().createDatabase(),
                 "travel",
                 coordinator,
-                defaults,
                 "concordat.propagation.hosts=127.0.0.1",
                 "concordat.propagation.excluded-hosts=http://localhost:" + hotel.port() + "/idle",
                 "hotel.url=" + hotel.url(""),
@@ -108,21 +98,9 @@ class CallsIT {
                 "spring.http.serviceclient.hotel-reactive.base-url=" + hotel.url(""));
     }
 
-    /** Selects the caller. The hotel always has the recommended settings, and follows its caller's rules. */
-    private void callFrom(RunningNotes caller) {
-        travel = caller;
-        travel.clear();
-        travel.bean(Rooms.class).startAgain();
-        coordinator.respondWith(new VotingRounds(Map.of("travel", travel, "hotel", hotel)));
-        journeys = travel.bean(Journeys.class);
-        notes = travel.bean(Notes.class);
-        http = travel.bean(RestClient.class);
-    }
-
     @AfterAll
     void stop() {
-        recommended.close();
-        withoutDefaults.close();
+        travel.close();
         hotel.close();
         coordinator.close();
     }
@@ -132,7 +110,12 @@ class CallsIT {
         hotel.clear();
         coordinator.reset();
         hotel.bean(Rooms.class).startAgain();
-        callFrom(recommended);
+        travel.clear();
+        travel.bean(Rooms.class).startAgain();
+        coordinator.respondWith(new VotingRounds(Map.of("travel", travel, "hotel", hotel)));
+        journeys = travel.bean(Journeys.class);
+        notes = travel.bean(Notes.class);
+        http = travel.bean(RestClient.class);
     }
 
     @Nested
@@ -220,13 +203,13 @@ class CallsIT {
             });
         }
 
-        /** Each call prepares a branch of its own, and a failed task does not abort. */
+        /** Each call prepares a branch of its own. */
         @Nested
-        class WithoutDefaults {
+        class WithEarlyPrepare {
 
             @BeforeEach
-            void selectCaller() {
-                callFrom(withoutDefaults);
+            void selectEarlyPrepare() {
+                journeys = travel.create(Journeys.Early.class);
             }
 
             @Test
@@ -255,20 +238,6 @@ class CallsIT {
                 });
 
                 assertThat(committed()).doesNotContain("\"branch\":\"2\"");
-            }
-
-            @Test
-            void leavesNothingWhenItsFutureIsNeverRead() throws Exception {
-                journeys.run(() -> {
-                    notes.write("trip");
-                    var unused = CompletableFuture.runAsync(
-                            () -> callHotel("/write-then-fail/room"),
-                            GlobalTransactionContext.wrap(ForkJoinPool.commonPool()));
-                });
-
-                assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("hotel");
-                assertThat(hotel.fence()).containsExactly("2 tombstone");
-                assertThat(hotel.unfinished()).isEmpty();
             }
 
             @Test
@@ -309,17 +278,6 @@ class CallsIT {
 
         assertThat(committed()).contains("\"branch\":\"1\"");
         assertThat(hotel.prepared()).hasSize(1);
-    }
-
-    @Test
-    void requiresNewAtTheStartOfACallIsABranchWithoutDefaults() throws Exception {
-        callFrom(withoutDefaults);
-
-        journeys.run(() ->
-                http.post().uri(travel.url("/new-transaction/room")).retrieve().toBodilessEntity());
-
-        assertThat(committed()).contains("\"branch\":\"1\"");
-        assertThat(travel.prepared()).hasSize(1);
     }
 
     @Nested
@@ -382,14 +340,13 @@ class CallsIT {
                     .hasMessageContaining("Rooms.bookAtTheSecondAttempt");
         }
 
-        /** Any retry counts, and a checked exception does not abort. */
         @Nested
         @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-        class WithoutDefaults {
+        class WithEarlyPrepare {
 
             @BeforeEach
-            void selectCaller() {
-                callFrom(withoutDefaults);
+            void selectEarlyPrepare() {
+                journeys = travel.create(Journeys.Early.class);
             }
 
             @Test
@@ -589,11 +546,11 @@ class CallsIT {
         /** Each hop is a branch, whose vote is in its response. */
         @Nested
         @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-        class WithoutDefaults {
+        class WithEarlyPrepare {
 
             @BeforeEach
-            void selectCaller() {
-                callFrom(withoutDefaults);
+            void selectEarlyPrepare() {
+                journeys = travel.create(Journeys.Early.class);
             }
 
             @Test
@@ -787,11 +744,11 @@ class CallsIT {
         /** Each call is a branch, whose vote is in its response. */
         @Nested
         @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-        class WithoutDefaults {
+        class WithEarlyPrepare {
 
             @BeforeEach
-            void selectCaller() {
-                callFrom(withoutDefaults);
+            void selectEarlyPrepare() {
+                journeys = travel.create(Journeys.Early.class);
             }
 
             @Test

@@ -49,7 +49,7 @@ class ResponsesIT {
 
     @BeforeAll
     void start() {
-        bank = startBank("concordat.defaults=2027-3");
+        bank = startBank();
     }
 
     private RunningNotes startBank(String... properties) {
@@ -179,17 +179,17 @@ class ResponsesIT {
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-    class WithoutDefaults {
+    class WithEarlyPrepare {
 
         @BeforeAll
         void restart() {
             bank.close();
-            bank = startBank(RunningNotes.EARLY_PREPARE, "concordat.threads.contextless-work=warn");
+            bank = startBank("concordat.threads.contextless-work=warn");
         }
 
         @BeforeEach
         void prepareEarly() {
-            rules = "";
+            rules = ";rules=single-transaction";
         }
 
         @Test

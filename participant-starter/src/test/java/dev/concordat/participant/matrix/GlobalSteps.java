@@ -1,6 +1,7 @@
 package dev.concordat.participant.matrix;
 
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.Prepare;
 import io.github.resilience4j.retry.annotation.Retry;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.cache.annotation.Cacheable;
@@ -76,5 +77,24 @@ public class GlobalSteps extends Body {
     @GlobalTransactional
     public void alone(Runnable work) {
         super.alone(work);
+    }
+
+    /** Has the methods that prepare early. */
+    public static class Early extends GlobalSteps {
+
+        public Early(Ledger ledger) {
+            super(ledger);
+        }
+
+        @Override
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        public void alone(Runnable work) {
+            super.alone(work);
+        }
+
+        @GlobalTransactional(saga = true)
+        public void saga(Runnable work) {
+            work.run();
+        }
     }
 }

@@ -361,7 +361,7 @@ class LostContextIT {
         assertThat(matrix.settledRows()).isEmpty();
     }
 
-    /** Only a caller without {@code concordat.single-transaction} makes the change early. */
+    /** Only a caller without {@code rules=single-transaction}, such as a saga, makes the change early. */
     @Test
     void rejectsAnEarlyCacheChange() {
         around.evict("outside");

@@ -34,6 +34,10 @@ final class RunningMatrix implements AutoCloseable {
         return application.bean(type);
     }
 
+    <T> T create(Class<T> type) {
+        return application.create(type);
+    }
+
     StubCoordinator coordinator() {
         return coordinator;
     }

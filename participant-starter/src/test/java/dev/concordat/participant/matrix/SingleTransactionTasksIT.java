@@ -33,7 +33,7 @@ import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests that {@code concordat.single-transaction} aborts after refused work and after failed or abandoned tasks. */
+/** Tests that a transaction aborts after refused work and after failed or abandoned tasks. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class SingleTransactionTasksIT {

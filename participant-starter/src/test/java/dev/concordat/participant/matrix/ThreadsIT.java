@@ -7,11 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.StrayThreadException;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OpenTasks;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.participant.testapp.RunningNotes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -633,12 +631,13 @@ class ThreadsIT {
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-    class WithoutDefaults {
+    class WithEarlyPrepare {
 
         @BeforeAll
         void restart() {
             matrix.close();
-            startWith(RunningNotes.EARLY_PREPARE);
+            startWith();
+            global = matrix.create(GlobalSteps.Early.class);
         }
 
         /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
@@ -655,10 +654,12 @@ class ThreadsIT {
         }
 
         @Test
-        void warnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
+        void sagaWarnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
             RestClient client = matrix.bean(RestClient.Builder.class).build();
+            GlobalSteps.Early early = matrix.create(GlobalSteps.Early.class);
+
             for (int i = 0; i < 2; i++) {
-                global.alone(() -> {
+                early.saga(() -> {
                     assertThatThrownBy(() ->
                             client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
                     var unusedFailure = around.async(() ->
@@ -674,7 +675,7 @@ class ThreadsIT {
             assertThat(matrix.settledRows()).containsExactly("late", "late");
             assertThat(output.getAll()
                             .lines()
-                            .filter(line -> line.contains(Recommended.SINGLE_TRANSACTION + " at the initiator")))
+                            .filter(line -> line.contains("commits although part of its work is missing")))
                     .hasSize(3)
                     .anyMatch(line -> line.contains("work was refused"))
                     .anyMatch(line -> line.contains("a task failed"))

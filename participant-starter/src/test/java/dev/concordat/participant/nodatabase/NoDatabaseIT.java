@@ -62,7 +62,6 @@ class NoDatabaseIT {
                             "--server.port=0",
                             "--server.address=127.0.0.1",
                             "--spring.application.name=gateway",
-                            "--concordat.defaults=2027-3",
                             "--concordat.coordinator.urls=" + coordinator.url(),
                             "--callee=http://127.0.0.1:" + callee.getAddress().getPort()))
                     .redirectErrorStream(true)

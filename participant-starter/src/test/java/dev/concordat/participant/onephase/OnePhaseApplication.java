@@ -41,8 +41,7 @@ class OnePhaseApplication {
 
     final Set<BranchKey> committed = ConcurrentHashMap.newKeySet();
 
-    static ConfigurableApplicationContext start(
-            StubCoordinator coordinator, Database database, String url, String defaults) {
+    static ConfigurableApplicationContext start(StubCoordinator coordinator, Database database, String url) {
         String excluded = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                 .filter(name -> !name.matches(USED))
                 .collect(Collectors.joining(","));
@@ -56,7 +55,6 @@ class OnePhaseApplication {
                         "--spring.datasource.username=" + database.user(),
                         "--spring.datasource.password=" + database.password(),
                         "--spring.datasource.hikari.minimum-idle=0",
-                        "--concordat.defaults=" + defaults,
                         "--concordat.one-phase-commit=true",
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),

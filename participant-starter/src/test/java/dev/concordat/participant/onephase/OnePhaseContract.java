@@ -84,7 +84,7 @@ abstract class OnePhaseContract {
         plain = new JdbcTemplate(JdbcFixture.dataSource(database));
         plain.execute("create table Letter (id bigint primary key, text varchar(64))");
         link = new FaultyLink(database);
-        context = OnePhaseApplication.start(coordinator, database, link.url(), "2027-3");
+        context = OnePhaseApplication.start(coordinator, database, link.url());
         methods = context.getBean(OnePhaseApplication.Methods.class);
         jdbc = context.getBean(JdbcTemplate.class);
         entities = SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));

@@ -8,11 +8,9 @@ import dev.concordat.protocol.internal.OnePhase;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.dao.DataIntegrityViolationException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests one-phase commit in PostgreSQL. */
 @Tag("postgresql")
@@ -31,16 +29,6 @@ class PostgresOnePhaseIT extends OnePhaseContract {
     /** A conversation takes one to open its branch. */
     private void assertCommitAddsNoRoundTrip(Style style) {
         assertThat(extraRoundTrips(style)).isEqualTo(style == Style.JDBC ? 1 : 0);
-    }
-
-    @Test
-    void commitsInAServiceWithoutDefaults() {
-        try (var other = OnePhaseApplication.start(coordinator, database, database.url(), "")) {
-            other.getBean(OnePhaseApplication.Methods.class).jdbc(() -> insertWith(other.getBean(JdbcTemplate.class)));
-        }
-
-        assertThat(rows()).isOne();
-        assertThat(coordinator.decisions()).isEmpty();
     }
 
     @ParameterizedTest

@@ -33,7 +33,6 @@ public final class RunningShop implements AutoCloseable {
         all.put("spring.main.banner-mode", "off");
         all.put("spring.application.name", "shop");
         all.put("spring.autoconfigure.exclude", RunningNotes.RESILIENCE4J);
-        all.put("concordat.defaults", "2027-3");
         all.put("concordat.coordinator.urls", coordinator.url());
         all.put("concordat.recovery.grace", "1h");
         all.put("concordat.participant.excluded-data-sources", "archive");

@@ -4,14 +4,16 @@ import static dev.concordat.participant.statements.StatementsService.add;
 import static dev.concordat.participant.statements.StatementsService.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.CALLS_REAL_METHODS;
+import static org.mockito.Mockito.mock;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
+import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.statements.StatementsService.Methods;
 import dev.concordat.protocol.PrepareMode;
@@ -44,11 +46,15 @@ abstract class RequiresNewContract {
         service.clear();
     }
 
-    private static void configure(boolean singleTransaction, RequiresNew.@Nullable Mode mode) {
-        BranchScope.current()
-                .orElseThrow()
-                .setPolicy(
-                        new ScopePolicy(true, singleTransaction, mode, Signatures.NONE, new UndoneCalls(false)), false);
+    private static void configure(RequiresNew.@Nullable Mode mode) {
+        BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, mode, Signatures.NONE), false);
+    }
+
+    private void callInSaga(Runnable work) throws Exception {
+        caller.call(() -> {
+            BranchScope.current().orElseThrow().extend(mock(SagaContext.class, CALLS_REAL_METHODS));
+            work.run();
+        });
     }
 
     private void addOutermostAndNested(String name) {
@@ -60,13 +66,13 @@ abstract class RequiresNewContract {
     @CsvSource({"INDEPENDENT, 4", "JOIN, 0"})
     void choiceHoldsWhereverTheMethodIsCalled(RequiresNew.Mode mode, int survivors) throws Exception {
         assertThatThrownBy(() -> service.global(() -> {
-                    configure(true, mode);
+                    configure(mode);
                     addOutermostAndNested("initiator");
                     throw new IllegalStateException("sold out");
                 }))
                 .hasMessage("sold out");
         caller.call(() -> {
-            configure(false, mode);
+            configure(mode);
             addOutermostAndNested("callee");
         });
 
@@ -76,7 +82,7 @@ abstract class RequiresNewContract {
     @Test
     void joinIsASavepoint() throws Exception {
         service.global(() -> {
-            configure(true, RequiresNew.Mode.JOIN);
+            configure(RequiresNew.Mode.JOIN);
             service.local.executeWithoutResult(status -> {
                 add(service.jdbc, "a");
                 assertThatThrownBy(() -> methods.requiresNew(() -> {
@@ -94,7 +100,7 @@ abstract class RequiresNewContract {
     @Test
     void failedCallThatHasJoinedCanBeRepeated() throws Exception {
         assertThatThrownBy(() -> caller.call(() -> {
-                    configure(true, RequiresNew.Mode.JOIN);
+                    configure(RequiresNew.Mode.JOIN);
                     service.local.executeWithoutResult(status -> {
                         add(service.jdbc, "a");
                         methods.requiresNew(() -> add(service.jdbc, "b"));
@@ -109,7 +115,7 @@ abstract class RequiresNewContract {
     }
 
     @Test
-    void withoutAChoiceTheSettingRefusesWritesButNotReads() throws Exception {
+    void withoutAChoiceWritesAreRefusedButNotReads() throws Exception {
         service.global(
                 () -> methods.requiresNew(() -> assertThat(names(service.jdbc)).isEmpty()));
         service.global(
@@ -120,7 +126,7 @@ abstract class RequiresNewContract {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContainingAll("requires-new=independent", "requires-new=join");
         assertThatThrownBy(() -> caller.call(() -> {
-                    configure(true, null);
+                    configure(null);
                     methods.requiresNew(() -> service.jdbc.queryForObject("select add_item('b')", Integer.class));
                 }))
                 .isInstanceOf(BranchRefusedException.class);
@@ -128,12 +134,12 @@ abstract class RequiresNewContract {
     }
 
     @Test
-    void withoutAChoiceOtherServicesWarnOnce(CapturedOutput output) throws Exception {
-        caller.call(() -> methods.audit(() -> names(service.jdbc)));
+    void withoutAChoiceASagaWarnsOnce(CapturedOutput output) throws Exception {
+        callInSaga(() -> methods.audit(() -> names(service.jdbc)));
         assertThat(output).doesNotContain("concordat.participant.requires-new");
 
-        caller.call(() -> methods.audit(() -> add(service.jdbc, "joined")));
-        caller.call(() ->
+        callInSaga(() -> methods.audit(() -> add(service.jdbc, "joined")));
+        callInSaga(() ->
                 service.local.executeWithoutResult(status -> methods.audit(() -> add(service.jdbc, "independent"))));
 
         assertThat(output).containsOnlyOnce("concordat.participant.requires-new");

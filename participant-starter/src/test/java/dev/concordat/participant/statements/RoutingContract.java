@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
@@ -260,21 +259,5 @@ abstract class RoutingContract {
         });
 
         assertThat(service.committed("main")).containsExactly("c", "d", "e");
-    }
-
-    @Test
-    void returnToAPreparedWriteIsLoggedOncePerCallSite(CapturedOutput output) throws Exception {
-        Caller early = service.new Caller(false, PrepareMode.ON_RETURN);
-        early.call(() -> service.local.executeWithoutResult(status -> names(service.jdbc)));
-        early.call(() -> addInTransaction("main", "main", "a"));
-        assertThat(output).doesNotContain("has prepared a write");
-
-        early.call(() -> names(service.jdbc));
-        early.call(() -> names(service.jdbc));
-        assertThat(output).containsOnlyOnce("has prepared a write").contains(Recommended.SINGLE_TRANSACTION);
-
-        early.call(() -> addInTransaction("main", "main", "b"));
-        assertThat(output.getOut().lines().filter(line -> line.contains("has prepared a write")))
-                .hasSize(2);
     }
 }

@@ -66,7 +66,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * A running service with {@code concordat.single-transaction}. Each of its schemas has a table {@code item}. Its DataSource
+ * A running service . Each of its schemas has a table {@code item}. Its DataSource
  * beans are {@code main}, {@code manual} without auto-commit, {@code routing}, and {@code opaque}, which routes unobserved.
  * See {@link #isolatedPools} for the others.
  */
@@ -212,7 +212,6 @@ final class StatementsService implements AutoCloseable {
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + excluded,
-                        "--concordat.defaults=2027-3",
                         "--concordat.await-completion=1m",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.start-wait=0s",

@@ -45,7 +45,7 @@ public class Journeys {
         work.run();
     }
 
-    /** Rolls back the local transaction on checked exceptions, which do not abort the global one. */
+    /** Rolls back the local transaction on checked exceptions too. */
     @Transactional(rollbackFor = Exception.class)
     public void runAllOrNothing(Work work) throws Exception {
         work.run();
@@ -63,5 +63,22 @@ public class Journeys {
     @Transactional(propagation = org.springframework.transaction.annotation.Propagation.REQUIRES_NEW)
     public void runInBothNew(Work work) throws Exception {
         work.run();
+    }
+
+    /** Selects early prepare in {@link #run} and {@link #runInBoth}. Get it from {@link RunningNotes#create}. */
+    public static class Early extends Journeys {
+
+        @Override
+        @GlobalTransactional(name = "journey", timeout = "20s", prepare = Prepare.ON_RETURN)
+        public void run(Work work) throws Exception {
+            work.run();
+        }
+
+        @Override
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        @Transactional
+        public void runInBoth(Work work) throws Exception {
+            work.run();
+        }
     }
 }

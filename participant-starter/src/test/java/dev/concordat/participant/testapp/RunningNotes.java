@@ -32,9 +32,6 @@ public final class RunningNotes implements AutoCloseable {
                     .filter(name -> name.startsWith("io.github.resilience4j."))
                     .collect(Collectors.joining(","));
 
-    /** Replaces the recommended settings by those of a service without any. */
-    public static final String EARLY_PREPARE = "concordat.defaults=";
-
     private final Database database;
     private final ConfigurableApplicationContext context;
     private final ServiceClient client;
@@ -80,7 +77,6 @@ public final class RunningNotes implements AutoCloseable {
         all.put("spring.datasource.username", database.user());
         all.put("spring.datasource.password", database.password());
         all.put("spring.jpa.open-in-view", "false");
-        all.put("concordat.defaults", "2027-3");
         // Journeys runs work without a local transaction, so that each test can begin its own.
         all.put("concordat.participant.missing-transactional", "allow");
         all.put("concordat.coordinator.urls", coordinator.url());
@@ -103,6 +99,11 @@ public final class RunningNotes implements AutoCloseable {
 
     public <T> T bean(Class<T> type) {
         return context.getBean(type);
+    }
+
+    /** Creates an object with the advice of a bean, which the context does not list. */
+    public <T> T create(Class<T> type) {
+        return context.getAutowireCapableBeanFactory().createBean(type);
     }
 
     public Database database() {

@@ -14,7 +14,7 @@ public interface CallerTransaction {
     /** Returns the transaction's id. */
     TransactionId id();
 
-    /** Makes later calls share one local transaction, so that they see each other's writes. They always do if the application has {@code concordat.single-transaction}. */
+    /** Makes later calls share one local transaction, so that they see each other's writes. They always do, except in a saga. */
     CallerTransaction asConversation();
 
     /** Makes the transaction a saga, whose steps are cancelled last first. It must precede the first call. */

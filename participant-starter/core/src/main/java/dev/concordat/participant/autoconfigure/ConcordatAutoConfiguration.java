@@ -167,8 +167,7 @@ class ConcordatAutoConfiguration {
                         properties.timeout(),
                         properties.coordinator().decisionBudget(),
                         properties.coordinator().abortBudget(),
-                        properties.awaitCompletion(),
-                        properties.prepare()),
+                        properties.awaitCompletion()),
                 incomplete,
                 SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain);
         return new CoordinatedTransactionTemplate(

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.protocol.PrepareMode;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +17,6 @@ import org.springframework.boot.sql.init.DatabaseInitializationMode;
  * @param timeout Default time allowed for a global transaction until its decision.
  * @param awaitCompletion Maximum time that a method waits after the decision until all databases show the commit. With
  *     0, a read-modify-write right after the commit can lose an update.
- * @param prepare Default prepare mode of transactions that begin here: on-return, or on-request so that later calls see
- *     earlier writes. concordat.single-transaction overrides it, except in sagas.
  * @param coordinator connection to the coordinators
  * @param participant how this service participates
  * @param propagation which hosts receive the global transaction
@@ -32,7 +29,6 @@ public record ConcordatProperties(
         @DefaultValue("concordat") String clusterId,
         @DefaultValue("30s") Duration timeout,
         @DefaultValue("1s") Duration awaitCompletion,
-        @DefaultValue("on-return") PrepareMode prepare,
         @DefaultValue Coordinator coordinator,
         @DefaultValue Participant participant,
         @DefaultValue Propagation propagation,

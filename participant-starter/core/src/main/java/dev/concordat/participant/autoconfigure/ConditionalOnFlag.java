@@ -1,7 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.spring.settings.AotSwitches;
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -31,7 +30,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
             if (AotSwitches.isProcessing()) {
                 return ConditionOutcome.match(name + " is read at run time");
             }
-            boolean set = Defaults.isSet(context.getEnvironment(), name);
+            boolean set = AotSwitches.isSet(context.getEnvironment(), name);
             return new ConditionOutcome(set, name + " is " + set);
         }
 

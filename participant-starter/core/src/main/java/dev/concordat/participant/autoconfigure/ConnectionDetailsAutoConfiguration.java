@@ -47,7 +47,6 @@ class ConnectionDetailsAutoConfiguration {
                     Objects.requireNonNullElse(details.getClusterId(), properties.clusterId()),
                     properties.timeout(),
                     properties.awaitCompletion(),
-                    properties.prepare(),
                     new ConcordatProperties.Coordinator(
                             details.getUrls(),
                             details.getToken(),

@@ -3,7 +3,6 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.adapter.dubbo.DubboContext;
 import dev.concordat.participant.internal.jdbc.datasource.ConversationDrain;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import java.util.Optional;
@@ -28,14 +27,12 @@ class DubboAutoConfiguration {
     @Lazy(false)
     DubboContext concordatDubboContext(
             ApplicationContext context,
-            ScopePolicy policy,
             OutgoingCalls outgoing,
             Identity identity,
             ObjectProvider<IncomingCalls> incoming,
             ObjectProvider<ConversationDrain> drain) {
         return new DubboContext(
                 context,
-                policy,
                 outgoing.opener(),
                 SingletonSupplier.of(() -> identity.missingSetting() == null
                         ? Optional.of(incoming.getObject())

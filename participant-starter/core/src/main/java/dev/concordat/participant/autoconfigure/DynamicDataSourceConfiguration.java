@@ -3,13 +3,11 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.adapter.dynamicdatasource.DsTxListenerFactory;
 import dev.concordat.participant.internal.adapter.dynamicdatasource.DynamicDataSourcePostProcessor;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 
 /** Configures the adapter for baomidou's dynamic-datasource. */
 @Configuration(proxyBeanMethods = false)
@@ -24,7 +22,7 @@ class DynamicDataSourceConfiguration {
 
     @Bean
     @ConditionalOnClass(name = "com.baomidou.dynamic.datasource.tx.DsTxEventListenerFactory")
-    static DsTxListenerFactory concordatDsTxListenerFactory(ListableBeanFactory beans, Environment environment) {
-        return new DsTxListenerFactory(beans, SingleTransactionProperties.isSet(environment));
+    static DsTxListenerFactory concordatDsTxListenerFactory(ListableBeanFactory beans) {
+        return new DsTxListenerFactory(beans);
     }
 }

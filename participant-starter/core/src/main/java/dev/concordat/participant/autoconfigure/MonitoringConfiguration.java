@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.feature.monitoring.SiblingCheck;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.spring.properties.HeartbeatProperties;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,14 +39,12 @@ class MonitoringConfiguration {
         return new Heartbeats(HeartbeatProperties.timeout(environment).orElse(null), clusters, sender);
     }
 
-    /** A service without the setting also forwards calls, once a caller has requested a conversation. */
     @Bean
-    SiblingCheck concordatSiblingCheck(
-            Identity identity, Clusters clusters, ScopePolicy policy, ObjectProvider<LocalDatabases> provider) {
+    SiblingCheck concordatSiblingCheck(Identity identity, Clusters clusters, ObjectProvider<LocalDatabases> provider) {
         LocalDatabases databases = provider.getIfAvailable(() -> LocalDatabases.NONE);
         return new SiblingCheck(
                 identity,
-                () -> !databases.isEmpty() && (policy.singleTransaction() || databases.hasHeldAny())
+                () -> !databases.isEmpty()
                         ? clusters.anyAvailable()
                                 .client()
                                 .participants()

@@ -3,13 +3,10 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.spring.properties.MdcProperties;
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.properties.ThreadsProperties;
-import dev.concordat.participant.internal.spring.properties.UndoneCallProperties;
 import dev.concordat.participant.internal.transaction.context.LogContext;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
@@ -50,10 +47,8 @@ class ScopeConfiguration {
 
         return new ScopePolicy(
                 propagatesInReactor(environment),
-                SingleTransactionProperties.isSet(environment),
                 RequiresNewProperties.read(environment).requiresNew(),
                 signatures,
-                new UndoneCalls(UndoneCallProperties.isSet(environment)),
                 new LogContext(MdcProperties.readKey(environment)));
     }
 

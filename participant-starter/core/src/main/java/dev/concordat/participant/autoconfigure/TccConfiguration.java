@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.adapter.hibernate.HibernateTenant;
 import dev.concordat.participant.internal.adapter.micrometer.TccMeters;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
-import dev.concordat.participant.internal.feature.tcc.HandlerResults;
 import dev.concordat.participant.internal.feature.tcc.ResolvedBranches;
 import dev.concordat.participant.internal.feature.tcc.TccMethods;
 import dev.concordat.participant.internal.feature.tcc.TccPostProcessor;
@@ -17,7 +16,6 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.spring.properties.FenceProperties;
 import dev.concordat.participant.internal.spring.properties.PurgeProperties;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
@@ -37,7 +35,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -49,8 +46,8 @@ class TccConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TccMethods concordatTccMethods(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new TccMethods(beans, new HandlerResults(SingleTransactionProperties.isSet(environment)));
+    static TccMethods concordatTccMethods(ConfigurableListableBeanFactory beans) {
+        return new TccMethods(beans);
     }
 
     @Bean

@@ -22,7 +22,7 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     /** Creates an interceptor that opens its calls with {@code calls}. */
     public BranchPropagationInterceptor(OutgoingCalls calls) {
         this.opener = calls.opener();
-        this.adapter = new SpringWebAdapter(opener, this, calls::hasEarlyDefaults);
+        this.adapter = new SpringWebAdapter(opener, this);
     }
 
     @Override

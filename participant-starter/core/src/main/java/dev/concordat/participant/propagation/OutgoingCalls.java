@@ -1,22 +1,18 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.context.EnvironmentAware;
-import org.springframework.core.env.Environment;
 
 /**
  * Assigns a branch to each outgoing call of a global transaction, for all kinds of clients. Pass the bean to the constructor
  * of a client's adapter, such as {@link PropagatingHttpClient}. Thread-safe.
  */
-public final class OutgoingCalls implements EnvironmentAware {
+public final class OutgoingCalls {
 
     private final CallOpener opener;
-    private volatile boolean earlyDefaults;
 
     /** Creates an instance that propagates to these hosts. */
     public OutgoingCalls(PropagationHosts hosts) {
@@ -33,18 +29,6 @@ public final class OutgoingCalls implements EnvironmentAware {
      */
     public static OutgoingCalls acceptingStubs(PropagationHosts hosts) {
         return new OutgoingCalls(hosts, true);
-    }
-
-    /** Applies  {@code concordat.defaults}. Spring calls this for a bean. */
-    @Override
-    public void setEnvironment(Environment environment) {
-
-        earlyDefaults = Defaults.selected(environment).map("2027"::equals).orElse(true);
-    }
-
-    /** Whether the application selects no defaults, or those before 2027-2. */
-    boolean hasEarlyDefaults() {
-        return earlyDefaults;
     }
 
     /** For the starter's own adapters. Its type is internal, and may change in any release. */

@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -104,7 +103,7 @@ class ReactorSubscriptionsTest {
     @ValueSource(booleans = {false, true})
     void aFrameworksSubscriptionParticipatesUnlessPropagationIsLimited(boolean joins) {
         inTransaction(
-                new ScopePolicy(joins, false, null, Signatures.NONE, new UndoneCalls(false)),
+                new ScopePolicy(joins, null, Signatures.NONE),
                 () -> DataBufferUtils.subscriberInputStream(pipeline().then(Mono.<DataBuffer>empty()), 1));
 
         assertThat(work.join()).isEqualTo(joins ? Work.PARTICIPATES : Work.INDEPENDENT);

@@ -21,7 +21,6 @@ import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import dev.concordat.participant.internal.support.MemberCheck;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.spi.Enlister;
@@ -39,7 +38,6 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Auto-configures the outbox for the brokers whose Spring libraries are on the class path. */
@@ -183,8 +181,8 @@ class OutboxAutoConfiguration {
     @ConditionalOnClass(name = "org.apache.rocketmq.spring.core.RocketMQTemplate")
     static class RocketMqConfiguration {
         @Bean
-        RocketMqProducers concordatRocketMqProducers(Outbox outbox, Channels channels, Environment environment) {
-            return new RocketMqProducers(outbox, channels, Defaults.isSet(environment, "concordat.outbox.rocketmq"));
+        RocketMqProducers concordatRocketMqProducers(Outbox outbox, Channels channels) {
+            return new RocketMqProducers(outbox, channels);
         }
     }
 }

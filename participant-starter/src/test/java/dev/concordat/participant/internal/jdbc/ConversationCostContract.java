@@ -41,7 +41,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Counts the round trips and statements of a conversation under {@code concordat.single-transaction}, in which each call inserts one row in a
+ * Counts the round trips and statements of a conversation , in which each call inserts one row in a
  * local transaction. A pool sometimes opens or checks a connection, so each count is the least of several.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -69,7 +69,6 @@ public final class PooledService implements AutoCloseable {
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + RunningNotes.RESILIENCE4J,
-                        "--concordat.defaults=2027-3",
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.participant.drain=0s",
                         "--concordat.recovery.grace=1h");

@@ -1,7 +1,6 @@
 package dev.concordat.test.internal;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.Receipts;
 import dev.concordat.participant.internal.transaction.context.Signatures;
@@ -97,24 +96,19 @@ final class ScriptedTransaction implements CallerTransaction {
 
     TransactionHeader nextCall() {
         return new TransactionHeader(id, TIMEOUT, new BranchId(Integer.toString(++calls)))
-                .withPrepare(isSingleTransaction() ? PrepareMode.ON_REQUEST : prepare)
+                .withPrepare(saga ? prepare : PrepareMode.ON_REQUEST)
                 .withSaga(saga);
     }
 
     String format(TransactionHeader call) {
         return context.getBean(Signatures.class)
-                .sign(TransactionHeader.NAME, new CallParameters(isSingleTransaction(), null, null, null).format(call));
-    }
-
-    /** The caller is taken to have the application's setting. */
-    private boolean isSingleTransaction() {
-        return !saga && SingleTransactionProperties.isSet(context.getEnvironment());
+                .sign(TransactionHeader.NAME, new CallParameters(!saga, null, null, null).format(call));
     }
 
     /** Records the votes of a response. A failed call has rolled its work back and leaves nothing. */
     void onResponse(TransactionHeader call, int status, Function<String, @Nullable String> headers) {
         String abort = headers.apply(AbortHeader.NAME);
-        if (abort == null && isSingleTransaction()) {
+        if (abort == null && !saga) {
             abort = headers.apply(CallParameters.REFUSAL_HEADER);
         }
         if (abort != null) {

@@ -6,6 +6,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.IdempotencyKeyInUseException;
 import dev.concordat.participant.IdempotencyKeyReusedException;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.sample.Problem;
 import dev.concordat.sample.ProblemException;
@@ -28,25 +29,37 @@ class TransferController {
     private final LegacyKeys legacyKeys;
     private final Banks banks;
     private final TransferResponses responses;
+    private final GlobalTransactionOptions options;
 
     TransferController(
             Transfers transfers,
             GlobalTransactionTemplate transactions,
             LegacyKeys legacyKeys,
             Banks banks,
-            TransferResponses responses) {
+            TransferResponses responses,
+            TransferProperties properties) {
         this.transfers = transfers;
         this.transactions = transactions;
         this.legacyKeys = legacyKeys;
         this.banks = banks;
         this.responses = responses;
+        this.options = GlobalTransactionOptions.DEFAULTS
+                .withName("transfer")
+                .withPrepare(properties.earlyPrepare() ? Prepare.ON_RETURN : Prepare.DEFAULT);
     }
 
     @PostMapping("/transfers")
     ResponseEntity<String> transfer(
             @RequestBody TransferRequest request,
             @RequestHeader(name = "Idempotency-Key", required = false) @Nullable String key) {
-        return (key == null ? respond(() -> execute(request)) : executeOnce(request, key)).toEntity();
+        return (key == null ? respond(() -> executeWithoutKey(request)) : executeOnce(request, key)).toEntity();
+    }
+
+    /** The outermost method selects the prepare mode, and an annotation cannot read it from a property. */
+    private TransferResponse executeWithoutKey(TransferRequest request) {
+        return options.prepare() == Prepare.DEFAULT
+                ? execute(request)
+                : transactions.execute(options, transaction -> execute(request));
     }
 
     private TransferResponse executeOnce(TransferRequest request, String key) {
@@ -54,7 +67,7 @@ class TransferController {
             throw new ProblemException(
                     Problem.invalidRequest("An Idempotency-Key has 1 to " + MAX_KEY_LENGTH + " characters."));
         }
-        var once = GlobalTransactionOptions.DEFAULTS.withName("transfer").withIdempotencyKey(key, request.canonical());
+        var once = options.withIdempotencyKey(key, request.canonical());
         try {
             return legacyKeys.find(key, request).orElseGet(() -> executeAndStore(request, once));
         } catch (IdempotencyKeyInUseException e) {

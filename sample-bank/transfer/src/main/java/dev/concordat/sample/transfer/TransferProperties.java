@@ -11,7 +11,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param banks base URL of each bank by its name
  * @param timeout longest duration of a transfer or an audit until its decision; also sets {@code concordat.timeout}
+ * @param earlyPrepare whether the banks prepare when their calls return, instead of holding a connection until the commit
  */
 @ConfigurationProperties("transfer")
 record TransferProperties(
-        Map<String, URI> banks, @DefaultValue("10s") Duration timeout) {}
+        Map<String, URI> banks,
+        @DefaultValue("10s") Duration timeout,
+        @DefaultValue("false") boolean earlyPrepare) {}

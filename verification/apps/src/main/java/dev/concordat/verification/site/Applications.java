@@ -32,7 +32,6 @@ public final class Applications {
     public static Map<String, String> settings(String participant, @Nullable Database database) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);
-        settings.put("concordat.defaults", "2027-3");
         settings.put("spring.main.web-application-type", "none");
         settings.put(
                 "concordat.coordinator.urls",

@@ -10,8 +10,6 @@ import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.UnknownOutcomeException;
-import dev.concordat.participant.internal.spring.settings.Defaults;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -46,7 +44,6 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GrpcChannelFactory;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -63,7 +60,6 @@ import org.springframework.web.bind.annotation.RestController;
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
             "server.http2.enabled=true",
-            "concordat.defaults=2027-3",
             "concordat.propagation.hosts=127.0.0.1",
             "concordat.await-completion=10s",
             "dubbo.enabled=false",
@@ -85,7 +81,6 @@ class TestKitTest {
 
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
-        registry.add("concordat.participant.padded-xa-names", () -> "false");
         registry.add("spring.datasource.url", DATABASE::url);
         registry.add("spring.datasource.username", DATABASE::user);
         registry.add("spring.datasource.password", DATABASE::password);
@@ -95,13 +90,6 @@ class TestKitTest {
     void createTable(@Autowired JdbcClient jdbc) {
         jdbc.sql("create table if not exists orders (item text); delete from orders")
                 .update();
-    }
-
-    @Test
-    void defaultsApplyExceptForADynamicProperty(@Autowired ScopePolicy policy, @Autowired Environment environment) {
-        assertThat(policy).returns(true, ScopePolicy::singleTransaction);
-        assertThat(Defaults.isSet(environment, "concordat.participant.padded-xa-names"))
-                .isFalse();
     }
 
     @Test

@@ -15,7 +15,6 @@ import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
@@ -231,9 +230,7 @@ class GrpcCallsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anInterceptorThatHidesAnUndoneWriteAborts(boolean outer) throws IOException {
-        BranchScope.current()
-                .orElseThrow()
-                .setPolicy(new ScopePolicy(true, false, null, Signatures.NONE, new UndoneCalls(true)), false);
+        BranchScope.current().orElseThrow().setPolicy(ScopePolicy.DEFAULT, false);
         Channel failing = serve(participant("i-0", "i-0"), (request, response) -> {
             write(request, response);
             throw new IllegalStateException("planned");

@@ -9,6 +9,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
@@ -59,15 +60,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,15 +92,13 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 /** Runs Spring Boot's gRPC starters in a service without a servlet container, which calls itself. */
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = GrpcTest.RECOMMENDED)
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE)
 @ContextConfiguration(classes = GrpcTest.Application.class)
 @ConcordatTest(stubbedCallees = false)
 @ExtendWith(OutputCaptureExtension.class)
 @DirtiesContext
 @Tag("long")
 class GrpcTest {
-
-    static final String RECOMMENDED = "concordat.defaults=2027-3";
 
     @AutoClose
     private static final LocalPostgres SERVER = LocalPostgres.start();
@@ -119,6 +115,8 @@ class GrpcTest {
 
     @Autowired
     private GlobalTransactionTemplate global;
+
+    private GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS;
 
     @Autowired
     private GrpcChannelFactory channels;
@@ -348,7 +346,7 @@ class GrpcTest {
     @Test
     void aConversationFindsItsInstance() {
         int port = Ports.free();
-        try (ConfigurableApplicationContext other = startInstance(port, RECOMMENDED)) {
+        try (ConfigurableApplicationContext other = startInstance(port)) {
             assertThat(other.isRunning()).isTrue();
             Channel second = channelTo(port);
             Channel balanced = alternatingWith(second);
@@ -579,26 +577,18 @@ class GrpcTest {
         }
     }
 
-    /** The caller is a second instance, with early prepare. */
     @Nested
-    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
-    class WithoutDefaults {
+    class WithEarlyPrepare {
 
-        private ConfigurableApplicationContext caller;
-
-        @BeforeAll
-        void startCaller() {
-            caller = startInstance(Ports.free());
-            global = caller.getBean(GlobalTransactionTemplate.class);
-            channels = caller.getBean(GrpcChannelFactory.class);
-            propagation = caller.getBean(GrpcClientPropagation.class);
-            hedging = caller.getBean(ManagedChannel.class);
+        @BeforeEach
+        void selectEarlyPrepare() {
+            options = options.withPrepare(Prepare.ON_RETURN);
         }
 
-        @AfterAll
-        void stopCaller() {
-            caller.close();
+        @AfterEach
+        void selectConversations() {
+            options = GlobalTransactionOptions.DEFAULTS;
         }
 
         @Test
@@ -700,7 +690,7 @@ class GrpcTest {
     }
 
     private void commit(Runnable work) {
-        global.execute(transaction -> {
+        global.execute(options, transaction -> {
             work.run();
             return true;
         });

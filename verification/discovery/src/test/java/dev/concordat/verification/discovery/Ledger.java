@@ -36,7 +36,6 @@ class Ledger {
         settings.put("spring.cloud.service-registry.auto-registration.enabled", "false");
         settings.put("spring.cloud.zookeeper.enabled", "false");
         settings.put("spring.cloud.consul.enabled", "false");
-        settings.put("concordat.defaults", "2027-3");
         settings.put("concordat.coordinator.service", "concordat");
         settings.put("concordat.coordinator.token", Coordinators.TOKEN);
         // The result must not depend on how long an election takes on a busy machine.

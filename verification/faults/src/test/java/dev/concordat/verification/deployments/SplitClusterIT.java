@@ -45,9 +45,6 @@ class SplitClusterIT {
     private static ApplicationContextRunner serviceWith(String urls) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ClassUtils.resolveClassName(CONFIGURATION, null)))
-                .withPropertyValues(
-                        "spring.application.name=shop",
-                        "concordat.defaults=2027-3",
-                        "concordat.coordinator.urls=" + urls);
+                .withPropertyValues("spring.application.name=shop", "concordat.coordinator.urls=" + urls);
     }
 }

@@ -83,7 +83,6 @@ final class FailoverSite implements AutoCloseable {
         settings.put("spring.http.clients.read-timeout", "10s");
         settings.put("concordat.coordinator.urls", coordinator.url().toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.defaults", "2027-3");
         settings.put("concordat.participant.missing-transactional", "allow");
         return ServiceProcess.start(name + "-" + service, jar, jvmOptions, settings, url, reaper);
     }

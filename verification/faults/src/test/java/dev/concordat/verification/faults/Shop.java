@@ -192,7 +192,6 @@ final class Shop implements AutoCloseable {
                 "concordat.coordinator.urls",
                 coordinators.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")));
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.defaults", "2027-3");
         // The service with JPA also has the initiator's bean, which deliberately lacks @Transactional.
         settings.put("concordat.participant.missing-transactional", "allow");
         settings.put("concordat.propagation.secrets", "a-secret-that-only-this-test-uses");

@@ -87,7 +87,6 @@ final class ScriptServices implements AutoCloseable {
         settings.put("spring.datasource.password", database.password());
         settings.put("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.defaults", "2027-3");
         settings.put("concordat.propagation.secrets", SECRET);
         settings.putAll(extra);
         return ServiceProcess.start(

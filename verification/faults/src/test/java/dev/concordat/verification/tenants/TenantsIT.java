@@ -222,7 +222,6 @@ class TenantsIT {
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.defaults", "2027-3");
         settings.put("tenants.of-session", ofSession);
         List<Path> classPath = ServiceJar.classPath().stream()
                 .filter(entry ->

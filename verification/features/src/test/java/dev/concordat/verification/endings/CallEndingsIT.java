@@ -50,8 +50,8 @@ class CallEndingsIT {
     void start() throws IOException {
         directory = Files.createTempDirectory("concordat-endings-");
         reaper = ProcessReaper.start(directory);
-        boot3 = Service.start("endings3", "3.5", "2027-3", directory, reaper);
-        boot4 = Service.start("endings4", "4.2", "2027-3", directory, reaper);
+        boot3 = Service.start("endings3", "3.5", directory, reaper);
+        boot4 = Service.start("endings4", "4.2", directory, reaper);
         ServiceProcess.awaitReady(boot3.process());
         ServiceProcess.awaitReady(boot4.process());
     }
@@ -107,23 +107,6 @@ class CallEndingsIT {
         }
     }
 
-    /** Also the negative control: without the check, the rule is violated. */
-    @Test
-    void earlierDefaultsOnlyWarn() throws Exception {
-        try (Service lenient = Service.start("endings2027", "4.2", "2027", directory, reaper)) {
-            ServiceProcess.awaitReady(lenient.process());
-            EndingCase hidden =
-                    new EndingCase(Ending.THROWS, Surrounding.ERROR_PAGE_SUCCEEDS, Caller.REST_CLIENT, false);
-
-            assertThat(violations(lenient, boot4, hidden::equals))
-                    .singleElement()
-                    .asString()
-                    .startsWith("0 rows");
-            assertThat(lenient.process().log()).content().contains("abort-on-undone-call=false) aborts", "/THROWS");
-            assertThat(violations(boot4, lenient, CallEndingsIT::isSimple)).isEmpty();
-        }
-    }
-
     @Test
     void plainCallerMayFollowTheRedirectOfAReadAfterItsWrite() throws Exception {
         PlainCaller plain = PlainCaller.begin(servers.coordinator());
@@ -153,10 +136,6 @@ class CallEndingsIT {
 
         assertThat(plain.commit(1).status()).isEqualTo(200);
         assertThat(settledRows(boot4)).contains("large");
-    }
-
-    private static boolean isSimple(EndingCase each) {
-        return each.around() == Surrounding.NOTHING && each.caller() == Caller.REST_CLIENT;
     }
 
     /** Selects a Latin square, which has every pair because there are no fewer endings or surroundings than callers. */

@@ -30,8 +30,7 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
             Pattern.compile("hibernate|jpa|persistence|-data-|-orm|spring-cloud|feign|aspect|netty");
 
     /** Starts it without waiting. */
-    static Service start(String name, String boot, String defaults, Path parent, ProcessReaper reaper)
-            throws IOException {
+    static Service start(String name, String boot, Path parent, ProcessReaper reaper) throws IOException {
         Database database = SharedServers.shared().createDatabase(name);
         SharedServers.execute(database, "create table item (name text)");
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
@@ -49,7 +48,6 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
                 "spring.autoconfigure.exclude",
                 "org.springframework.boot.actuate.autoconfigure.observation.web.servlet.WebMvcObservationAutoConfiguration,"
                         + "org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration");
-        settings.put("concordat.defaults", defaults);
         settings.put(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());

@@ -2,7 +2,6 @@ package dev.concordat.verification.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.spring.settings.Defaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,16 +10,14 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.mock.env.MockEnvironment;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks that the tables of {@code configuration.md} match the properties' metadata. {@code -Dconfiguration.write}
- * regenerates them. A table whose marker names a set of {@code concordat.defaults} shows the values in that set.
+ * regenerates them.  They leave out the removed properties.
  */
 class ConfigurationPageTest {
 
@@ -28,14 +25,14 @@ class ConfigurationPageTest {
     private static final Path PAGE = REPOSITORY.resolve("docs/reference/configuration.md");
     private static final String METADATA = "target/classes/META-INF/spring-configuration-metadata.json";
     private static final Pattern TABLE =
-            Pattern.compile("(<!-- properties of (\\S+)(?: with (\\S+))? -->\n).*?(<!-- end -->)", Pattern.DOTALL);
+            Pattern.compile("(<!-- properties of (\\S+) -->\n).*?(<!-- end -->)", Pattern.DOTALL);
 
     @Test
     void tablesMatchThePropertyMetadata() throws IOException {
         String page = Files.readString(PAGE);
         String renewed = TABLE.matcher(page)
                 .replaceAll(found -> Matcher.quoteReplacement(
-                        found.group(1) + "\n" + table(found.group(2), found.group(3)) + "\n" + found.group(4)));
+                        found.group(1) + "\n" + table(found.group(2)) + "\n" + found.group(3)));
         if (System.getProperty("configuration.write") != null) {
             Files.writeString(PAGE, renewed);
         }
@@ -46,20 +43,15 @@ class ConfigurationPageTest {
         assertThat(TABLE.matcher(page).results()).hasSize(3);
     }
 
-    private static String table(String owner, @Nullable String set) {
-        MockEnvironment environment = new MockEnvironment().withProperty("concordat.defaults", set == null ? "" : set);
+    private static String table(String owner) {
         TreeMap<String, String> rows = new TreeMap<>();
         for (JsonNode property : properties(owner)) {
             String name = property.path("name").asString("");
             String description = property.path("description").asString("");
             assertThat(description).as("what %s says of itself", name).isNotBlank();
-            String value = Defaults.get(environment, name, String.class)
-                    .map(selected -> "`" + selected + "`")
-                    .orElseGet(() -> standard(property));
-            rows.put(name, "| `%s` | %s | %s |\n".formatted(name, value, description.replace("|", "\\|")));
+            rows.put(name, "| `%s` | %s | %s |\n".formatted(name, standard(property), description.replace("|", "\\|")));
         }
-        String heading = set == null ? "default" : "with `" + set + "`";
-        return "| property | " + heading + " | what it is |\n|---|---|---|\n" + String.join("", rows.values());
+        return "| property | default | what it is |\n|---|---|---|\n" + String.join("", rows.values());
     }
 
     /** Reads the property metadata that the compiler generated for the module. */
@@ -69,6 +61,7 @@ class ConfigurationPageTest {
                     .readTree(Files.readString(REPOSITORY.resolve(module).resolve(METADATA)))
                     .path("properties")
                     .valueStream()
+                    .filter(property -> !property.has("deprecation"))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -34,17 +34,22 @@ record PlanOptions(
 
     static final String PROPERTY = "probe.repertoire";
 
-    private static final String EARLY_PREPARE = "probe.early-prepare";
+    static final String EARLY_PREPARE = "probe.early-prepare";
+
+    /** Returns the settings for the kills, with early prepare if {@code probe.early-prepare} is true. */
+    static Map<String, String> chosenSettings() {
+        return settings(Boolean.getBoolean(EARLY_PREPARE));
+    }
 
     /** The oracle expects REQUIRES_NEW to survive, and the plans begin their local transactions with templates. */
-    static final Map<String, String> RECOMMENDED_SETTINGS = Map.of(
-            "concordat.defaults", "2027-3",
-            "concordat.participant.requires-new", "independent",
-            "concordat.participant.missing-transactional", "allow");
-
-    /** Returns the settings for the kills: the recommended ones, or none with {@code probe.early-prepare}. */
-    static Map<String, String> chosenSettings() {
-        return Boolean.getBoolean(EARLY_PREPARE) ? Map.of() : RECOMMENDED_SETTINGS;
+    static Map<String, String> settings(boolean earlyPrepare) {
+        return Map.of(
+                "concordat.participant.requires-new",
+                "independent",
+                "concordat.participant.missing-transactional",
+                "allow",
+                EARLY_PREPARE,
+                String.valueOf(earlyPrepare));
     }
 
     /** Returns the option that selects these settings again in a replay, with a leading space. */

@@ -41,6 +41,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
     ProbeGrpcServer.class,
     Retries.class,
     Scopes.class,
+    Scopes.Early.class,
     WorkerThreads.class,
     Writes.class
 })

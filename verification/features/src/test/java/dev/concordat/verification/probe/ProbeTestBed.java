@@ -35,8 +35,8 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * The test bed with the probe's {@linkplain Deployment deployed} services and their databases. The shop and a worker
- * without a web server run in this JVM and begin the plans. The stock service is a process behind nginx. The shop and
- * the stock have the recommended settings. The worker lacks them, so its transactions use early prepare. Thread-safe.
+ * without a web server run in this JVM and begin the plans. The stock service is a process behind nginx. The worker's
+ * transactions prepare early, unless a plan selects a conversation. Thread-safe.
  */
 final class ProbeTestBed implements TestBed, AutoCloseable {
 
@@ -96,9 +96,7 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
         settings.put("spring.main.banner-mode", "off");
         settings.putAll(databases.settings(service));
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
-        if (service != Service.WORKER) {
-            settings.putAll(PlanOptions.RECOMMENDED_SETTINGS);
-        }
+        settings.putAll(PlanOptions.settings(service == Service.WORKER));
         settings.put("concordat.timeout", "15s");
         // A method that returns before phase two may lose an update, and 1 s is too short for a busy machine.
         settings.put("concordat.await-completion", "10s");

@@ -26,7 +26,7 @@
  * <p>{@code ProbeKillsIT} runs such plans on 127.0.0.1 and kills the initiator, a participant or the leader, each at
  * every named moment in turn. It allows 30 s for recovery.
  *
- * <p>Its services have the recommended settings. With {@code -Dprobe.early-prepare=true} they lack them, in any
+ * <p>With {@code -Dprobe.early-prepare=true}, its transactions prepare early unless a plan selects a conversation, in any
  * repertoire.
  *
  * <p>With {@code -Dprobe.repertoire=contextless}, {@code ProbeIT} adds the common pool,

@@ -30,7 +30,6 @@ record ReadingService(ConfigurableApplicationContext context, GlobalTransactionO
     static ReadingService start(String name, URI coordinator, Consumer<GenericApplicationContext> beans) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", name);
-        settings.put("concordat.defaults", "2027-3");
         settings.put("spring.main.web-application-type", "none");
         settings.put("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.participant.snapshots", "true");

@@ -46,7 +46,6 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
             Database... furtherDatabases) {
         Map<String, String> settings = new LinkedHashMap<>(coordinators);
         settings.put("spring.application.name", name);
-        settings.put("concordat.defaults", "2027-3");
         settings.put("concordat.participant.snapshots", String.valueOf(consents));
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.await-completion", "30s");

@@ -87,40 +87,6 @@ class DefaultClusterChangeIT {
         }
     }
 
-    @Test
-    @Tag("exhaustive")
-    void rollingUpgradeKeepsTheOlderKeysAndFinishesBothForms() throws IOException {
-        try (ProcessReaper leash = ProcessReaper.start(Files.createDirectory(data.resolve("leash")))) {
-            JavaProcess one = SingleNodeCluster.start("one", data, leash);
-            one.awaitReady();
-            Map<String, String> settings = settings("one", one);
-            settings.put("concordat.recovery.start-wait", "0s");
-            try (ConfigurableApplicationContext service = Applications.start(settings, ResourcesIT.Beans.class)) {
-                prepare(service, "named");
-            }
-            settings.put("concordat.resources.omit-default-cluster", "true");
-
-            try (ConfigurableApplicationContext service = Applications.start(settings, ResourcesIT.Beans.class)) {
-                FileResource files = service.getBean(FileResource.class);
-                prepare(service, "unnamed");
-                assertThat(files.inDoubt())
-                        .extracting(found -> found.branch().toString())
-                        .containsExactlyInAnyOrder(
-                                transaction("named") + "/1.0files@one", transaction("unnamed") + "/1.0files");
-
-                commit(one, "named");
-                commit(one, "unnamed");
-
-                await().atMost(LIMIT).untilAsserted(() -> {
-                    assertThat(files.texts()).containsExactlyInAnyOrder("named", "unnamed");
-                    assertThat(SharedServers.query(
-                                    database, "select destination from concordat_outbox where held_by is null"))
-                            .hasSize(2);
-                });
-            }
-        }
-    }
-
     private TransactionId transaction(String text) {
         return TransactionId.of(
                 begun, Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), TransactionId.RANDOM_BYTES));

@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A running container. Its client uses a plain socket, because an HTTP client would repeat requests and hide framing errors. */
-record Server(Container container, String defaults, int port) {
+record Server(Container container, int port) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

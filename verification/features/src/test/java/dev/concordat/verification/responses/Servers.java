@@ -21,10 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
-/** Runs each {@link Container} with each set of defaults. The programs use no database, so they need no coordinator either. */
+/** Runs each {@link Container} . The programs use no database, so they need no coordinator either. */
 final class Servers implements AutoCloseable {
 
-    private static final List<String> DEFAULTS = List.of("2027", "2027-3");
     private static final Pattern UNUSED = Pattern.compile("hibernate|jpa|persistence|-data-|-orm|spring-cloud|feign"
             + "|aspect|netty|actuator|boot-micrometer|boot-health|webflux|webclient|reactor|cache|websocket");
 
@@ -32,7 +31,7 @@ final class Servers implements AutoCloseable {
     private final ProcessReaper reaper = ProcessReaper.start(directory);
     private final List<JavaProcess> processes = new ArrayList<>();
     private final List<Server> servers = Stream.of(Container.values())
-            .flatMap(container -> DEFAULTS.stream().map(defaults -> new Server(container, defaults, Ports.free())))
+            .map(container -> new Server(container, Ports.free()))
             .toList();
 
     Servers() throws IOException {}
@@ -45,8 +44,11 @@ final class Servers implements AutoCloseable {
         processes.forEach(ServiceProcess::awaitReady);
     }
 
-    List<Server> of(Container container) {
-        return servers.stream().filter(each -> each.container() == container).toList();
+    Server of(Container container) {
+        return servers.stream()
+                .filter(each -> each.container() == container)
+                .findFirst()
+                .orElseThrow();
     }
 
     private JavaProcess startLine(String boot) throws IOException {
@@ -57,7 +59,7 @@ final class Servers implements AutoCloseable {
         settings.put(
                 "servers",
                 own.stream()
-                        .map(each -> each.container().factoryClass() + ":" + each.defaults() + ":" + each.port())
+                        .map(each -> each.container().factoryClass() + ":" + each.port())
                         .collect(Collectors.joining(",")));
         settings.put("server.address", "127.0.0.1");
         settings.put(boot.startsWith("3.") ? "server.error.path" : "spring.web.error.path", "/failure");

@@ -59,12 +59,13 @@ class ServletResponsesIT {
         int identical = 0;
         for (int i = 0; i < seeds.size() && failures.size() < REPORTED_FAILURES; i++) {
             long seed = seeds.get(i);
-            List<Comparison> comparisons = compare(ProgramGenerator.generate(seed), container);
-            comparisons.stream().filter(ServletResponsesIT::fails).findFirst().ifPresent(failed -> {
-                Program shortest = failed.program().shrink(each -> fails(compare(each, failed.server())));
-                failures.computeIfAbsent(shortest, program -> report(compare(program, failed.server())) + replay(seed));
-            });
-            identical += comparisons.stream().allMatch(ServletResponsesIT::hasSameResponse) ? 1 : 0;
+            Server server = servers.of(container);
+            Comparison comparison = compare(ProgramGenerator.generate(seed), server);
+            if (fails(comparison)) {
+                Program shortest = comparison.program().shrink(each -> fails(compare(each, server)));
+                failures.computeIfAbsent(shortest, program -> report(compare(program, server)) + replay(seed));
+            }
+            identical += hasSameResponse(comparison) ? 1 : 0;
         }
         LOG.info("Compared responses, container={}, programs={}, identical={}", container, seeds.size(), identical);
 
@@ -97,13 +98,12 @@ class ServletResponsesIT {
             })
     void commonHandlersSendTheSameResponse(String steps) {
         for (Container container : Container.values()) {
-            for (Comparison comparison : compare(new Program("GET", HandlerStep.parse(steps)), container)) {
-                assertThat(hasSameResponse(comparison) && !fails(comparison))
-                        .withFailMessage(() -> report(comparison) + "\n" + comparison.mismatches())
-                        .isTrue();
-                assertThat(comparison.inside().response().headers())
-                        .containsKey(BranchesHeader.NAME.toLowerCase(Locale.ROOT));
-            }
+            Comparison comparison = compare(new Program("GET", HandlerStep.parse(steps)), servers.of(container));
+            assertThat(hasSameResponse(comparison) && !fails(comparison))
+                    .withFailMessage(() -> report(comparison) + "\n" + comparison.mismatches())
+                    .isTrue();
+            assertThat(comparison.inside().response().headers())
+                    .containsKey(BranchesHeader.NAME.toLowerCase(Locale.ROOT));
         }
     }
 
@@ -112,7 +112,7 @@ class ServletResponsesIT {
             strings = {"BYTES(100), FLUSH(stream)", "BYTES(2000000)", "TEXT(1), CLOSE(writer)", "LENGTH(1), BYTES(1)"})
     void handlerThatFailsAfterPartOfItsBodySendsAnError(String body) {
         for (Container container : Container.values()) {
-            Server server = servers.of(container).getLast();
+            Server server = servers.of(container);
             Response handled = server.runInTransaction(new Program("GET", HandlerStep.parse(body + ", THROW(handled)")))
                     .response();
             Response unhandled = server.runInTransaction(
@@ -132,7 +132,7 @@ class ServletResponsesIT {
     @ValueSource(strings = {"CLOSE(stream)", "TEXT(1), CLOSE(writer)", "LENGTH(1), BYTES(1)"})
     void errorStatusAfterACompleteBodyIsSent(String body) {
         for (Container container : Container.values()) {
-            Server server = servers.of(container).getLast();
+            Server server = servers.of(container);
             Response response = server.runInTransaction(new Program("GET", HandlerStep.parse(body + ", STATUS(500)")))
                     .response();
 
@@ -156,14 +156,6 @@ class ServletResponsesIT {
                 : Stream.of(named.split(",")).map(Long::valueOf).toList();
     }
 
-    private List<Comparison> compare(Program program, Container container) {
-        List<Server> all = servers.of(container);
-        Server.Result outside = all.getFirst().runOutside(program);
-        return all.stream()
-                .map(server -> new Comparison(program, server, outside, server.runInTransaction(program)))
-                .toList();
-    }
-
     private static Comparison compare(Program program, Server server) {
         return new Comparison(program, server, server.runOutside(program), server.runInTransaction(program));
     }
@@ -179,7 +171,7 @@ class ServletResponsesIT {
 
     private static String report(Comparison comparison) {
         Server server = comparison.server();
-        return "On " + server.container() + " with the defaults " + server.defaults() + ": " + comparison.program()
+        return "On " + server.container() + ": " + comparison.program()
                 + Differences.unexplained(comparison).stream()
                         .map(each -> "\n  " + each)
                         .collect(Collectors.joining());

@@ -40,7 +40,6 @@ final class ShopDatabases {
         settings.put("tenants.password", of("tenant_a").password());
         settings.put("tenants.pool-size", "4");
         settings.put("bookshop.branch", ClosedPort.URL);
-        settings.put("concordat.defaults", "2027-3");
         // The checkout writes to several databases, each in a local transaction of its own.
         settings.put("concordat.participant.missing-transactional", "allow");
         settings.put("concordat.participant.requires-new", "independent");

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.bookshop.BranchStoreClient;
-import dev.concordat.verification.bookshop.Checkout;
 import dev.concordat.verification.bookshop.Sales;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
@@ -76,11 +78,8 @@ class SlotContentionIT {
                 "alter system set fsync = off");
         server.stop();
         server.restart();
-        // With early prepare, a caller occupies slots while it waits for further ones.
-        String earlyPrepare = "concordat.single-transaction=false";
-        branch = new Shops("crowdbranch", sharedServers, server::createDatabase, earlyPrepare);
-        shop = new Shops(
-                "crowdshop", sharedServers, server::createDatabase, earlyPrepare, "bookshop.branch=" + branch.url());
+        branch = new Shops("crowdbranch", sharedServers, server::createDatabase);
+        shop = new Shops("crowdshop", sharedServers, server::createDatabase, "bookshop.branch=" + branch.url());
         for (int i = 0; i < 50; i++) {
             sell();
         }
@@ -212,9 +211,12 @@ class SlotContentionIT {
 
     private void sell() throws Exception {
         String book = "book-" + books.incrementAndGet();
-        shop.bean(Checkout.class).buy(() -> {
+        // With early prepare, a caller occupies slots while it waits for further ones.
+        GlobalTransactionOptions early = GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_RETURN);
+        shop.bean(GlobalTransactionTemplate.class).execute(early, transaction -> {
             shop.bean(Sales.class).sell(book);
             shop.bean(BranchStoreClient.class).sell(book, BranchStoreClient.ClientKind.REST_CLIENT);
+            return book;
         });
     }
 

@@ -166,7 +166,6 @@ record EventService(ConfigurableApplicationContext context) implements AutoClose
                         "spring.main.banner-mode=off",
                         "server.address=127.0.0.1",
                         "server.port=0",
-                        "concordat.single-transaction=false",
                         "concordat.cluster-id=" + RealCoordinator.CLUSTER,
                         "concordat.coordinator.urls=" + RealCoordinator.URL,
                         "concordat.coordinator.token=" + RealCoordinator.TOKEN)

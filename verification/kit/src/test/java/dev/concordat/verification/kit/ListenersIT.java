@@ -36,7 +36,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.client.HttpServerErrorException;
 
-/** Tests listeners and caches in three services. Only the shop has {@code concordat.single-transaction}. */
+/** Tests listeners and caches in three services.  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ListenersIT {
@@ -44,8 +44,7 @@ class ListenersIT {
     /** Shorter than a transaction's timeout, after which an undecided transaction counts as aborted. */
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
-    private final EventService shop = EventService.withDatabase(
-            "event-shop", "concordat.single-transaction=true", "concordat.one-phase-commit=true");
+    private final EventService shop = EventService.withDatabase("event-shop", "concordat.one-phase-commit=true");
     private final EventService stock = EventService.withDatabase("event-stock");
     private final EventService otherStock = stock.startReplica();
     private final EventService mail = EventService.withoutDatabase("event-mail");
@@ -332,7 +331,7 @@ class ListenersIT {
     }
 
     @Test
-    void listenersGetTheThreadLocalsOfTheirPublisherWithAnySettings() {
+    void listenersGetTheThreadLocalsOfTheirPublisherInAnInitiatorAndACallee() {
         Runnable observe = () -> observed.add(EventService.TENANT.get() + " "
                 + GlobalTransactionContext.current().isPresent());
         Runnable work = () -> stock.inTransaction(() -> {
@@ -370,7 +369,7 @@ class ListenersIT {
     }
 
     @Test
-    void cachesKeepNothingOfAnAbortedConversationWithoutTheSetting() {
+    void cachesKeepNothingOfAnAbortedConversationThatTheStockBegins() {
         assertThatThrownBy(() -> run(stock, Prepare.ON_REQUEST, () -> {
                     stock.insert(item);
                     assertThat(cachedCount()).isEqualTo("1");

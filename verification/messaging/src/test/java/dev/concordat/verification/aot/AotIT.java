@@ -36,7 +36,6 @@ class AotIT {
                 directory,
                 "--concordat.participant.snapshots=true",
                 "--concordat.threads.contextless-work=${CONTEXTLESS_WORK}",
-                "--concordat.defaults=${DEFAULTS}",
                 "--concordat.coordinator.urls=${COORDINATORS}",
                 "--concordat.coordinator.token-file=missing");
     }
@@ -58,7 +57,6 @@ class AotIT {
                     "--spring.datasource.password=" + database.password(),
                     "--concordat.coordinator.urls=" + coordinator.url(),
                     "--concordat.await-completion=20s",
-                    "--concordat.defaults=2027-3",
                     "--concordat.outbox.enabled=off",
                     "--concordat.one-phase-commit=on");
 
@@ -84,11 +82,7 @@ class AotIT {
     @Test
     void startsWithADriverButNoDatabase(@TempDir Path directory) throws Exception {
         Build.Exit exit = Build.process(GatewayApplication.class, directory)
-                .run(
-                        AOT,
-                        "--spring.application.name=gateway",
-                        "--concordat.defaults=2027-3",
-                        "--concordat.coordinator.urls=" + ClosedPort.URL);
+                .run(AOT, "--spring.application.name=gateway", "--concordat.coordinator.urls=" + ClosedPort.URL);
 
         assertThat(exit.output()).contains("dataSources=0");
     }
@@ -121,7 +115,7 @@ class AotIT {
             })
     void trainsWithSettingsThatOnlyADeploymentSatisfies(String settings) throws Exception {
         String arguments = "--spring.application.name=orders --spring.datasource.url=${DATABASE}"
-                + " --spring.datasource.driver-class-name=org.postgresql.Driver --concordat.defaults=2027-3"
+                + " --spring.datasource.driver-class-name=org.postgresql.Driver"
                 + (" " + settings).replace(" ", " --concordat.").replace("CLOSED", ClosedPort.URL);
 
         Build.Exit exit = build.run(TRAINING, arguments.split(" "));

@@ -25,10 +25,8 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 
-/** Tests messages and listeners with {@code concordat.single-transaction} and the test kit. */
-@SpringBootTest(
-        properties = {"concordat.participant.allow-auto-commit-writes=true", "spring.autoconfigure.exclude=" + Shop.JPA
-        })
+/** Tests messages and listeners with  the test kit. */
+@SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
 @ConcordatTest(stubbedBrokers = true)
 @Import(SingleTransactionIT.Listeners.class)
 @DirtiesContext

@@ -42,9 +42,7 @@ class CustomRouterIT {
         context = new SpringApplicationBuilder(TenantConfiguration.class, RoutedShop.class, Shop.Seats.class)
                 .web(WebApplicationType.NONE)
                 .run(RoutedShop.arguments(
-                                coordinator.url(),
-                                Map.of("master", master, "slave_1", standby.copyOf(master)),
-                                "concordat.single-transaction=true")
+                                coordinator.url(), Map.of("master", master, "slave_1", standby.copyOf(master)))
                         .toArray(String[]::new));
         notes = context.getBean(RoutedShop.Notes.class);
     }

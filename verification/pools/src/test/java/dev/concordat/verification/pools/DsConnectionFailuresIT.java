@@ -41,7 +41,6 @@ class DsConnectionFailuresIT {
             coordinator.url(),
             Map.of("master", orders),
             "spring.main.sources=" + OptionalWork.class.getName(),
-            "concordat.single-transaction=true",
             "concordat.participant.max-held=1",
             "concordat.await-completion=1m"));
     private final RoutedShop.Notes notes = context.getBean(RoutedShop.Notes.class);

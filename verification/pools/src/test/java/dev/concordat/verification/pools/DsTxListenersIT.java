@@ -15,11 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -30,7 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 class DsTxListenersIT {
 
     private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
-    private final ConfigurableApplicationContext context = start("concordat.single-transaction=true");
+    private final ConfigurableApplicationContext context = start();
     private final RoutedShop.Notes notes = context.getBean(RoutedShop.Notes.class);
     private final List<String> received = new CopyOnWriteArrayList<>();
 
@@ -54,13 +51,12 @@ class DsTxListenersIT {
         }
     }
 
-    private ConfigurableApplicationContext start(String setting) {
+    private ConfigurableApplicationContext start() {
         return RoutedShop.start(RoutedShop.arguments(
                 coordinator.url(),
                 Map.of("master", RoutedDatabases.create(Server.POSTGRESQL)),
                 "spring.main.sources=" + Listeners.class.getName(),
-                "concordat.await-completion=1m",
-                setting));
+                "concordat.await-completion=1m"));
     }
 
     @BeforeEach
@@ -136,15 +132,5 @@ class DsTxListenersIT {
         notes.acrossSources(this::publish);
 
         assertReceives("before", "rolled back", "before", "committed");
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void startupNamesTheListenersWithoutTheSetting(CapturedOutput output) {
-        start("concordat.single-transaction=false").close();
-
-        assertThat(output)
-                .contains("@DsTxEventListener", "Listeners.afterCommit", "Listeners.afterRollback")
-                .doesNotContain("Listeners.beforeCommit");
     }
 }

@@ -32,7 +32,7 @@ class DynamicDataSourceIT {
     class WithEarlyPrepare extends Cases {
 
         WithEarlyPrepare() {
-            super(false);
+            super(true);
         }
 
         @Test
@@ -44,10 +44,10 @@ class DynamicDataSourceIT {
     }
 
     @Nested
-    class WithSingleTransaction extends Cases {
+    class InAConversation extends Cases {
 
-        WithSingleTransaction() {
-            super(true);
+        InAConversation() {
+            super(false);
         }
 
         @Test
@@ -68,15 +68,15 @@ class DynamicDataSourceIT {
         final Map<String, Database> sources = RoutedDatabases.onTwoServers();
         RoutedShop.Notes notes;
 
-        private final boolean singleTransaction;
+        private final boolean earlyPrepare;
         private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
         private final Database audit = RoutedDatabases.create(Server.POSTGRESQL);
         private final Database legacy = RoutedDatabases.create(Server.MARIADB);
         private ConfigurableApplicationContext context;
         private RoutedShop.Sources admin;
 
-        Cases(boolean singleTransaction) {
-            this.singleTransaction = singleTransaction;
+        Cases(boolean earlyPrepare) {
+            this.earlyPrepare = earlyPrepare;
         }
 
         @BeforeAll
@@ -93,10 +93,9 @@ class DynamicDataSourceIT {
             context = RoutedShop.start(RoutedShop.arguments(
                     coordinator.url(),
                     all,
-                    "concordat.single-transaction=" + singleTransaction,
                     "concordat.participant.excluded-data-sources=dataSource[audit]",
                     "spring.datasource.dynamic.lazy=true"));
-            notes = context.getBean(RoutedShop.Notes.class);
+            notes = RoutedShop.notes(context, earlyPrepare);
             admin = context.getBean(RoutedShop.Sources.class);
         }
 

@@ -30,11 +30,11 @@ class DynamicDataSourceRecoveryIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void restartCommitsInEverySource(boolean singleTransaction, @TempDir Path directory, CapturedOutput output)
+    void restartCommitsInEverySource(boolean earlyPrepare, @TempDir Path directory, CapturedOutput output)
             throws Exception {
         Map<String, Database> sources = RoutedDatabases.onTwoServers();
         String[] settings = {
-            "concordat.single-transaction=" + singleTransaction,
+            "shop.early-prepare=" + earlyPrepare,
             "concordat.await-completion=0",
             "spring.datasource.dynamic.lazy=true",
             "spring.datasource.dynamic.seata=true",

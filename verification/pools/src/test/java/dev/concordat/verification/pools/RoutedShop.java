@@ -6,6 +6,7 @@ import com.baomidou.dynamic.datasource.annotation.DSTransactional;
 import com.baomidou.dynamic.datasource.creator.DataSourceProperty;
 import com.baomidou.dynamic.datasource.creator.DefaultDataSourceCreator;
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.Prepare;
 import dev.concordat.verification.support.Database;
 import java.net.URI;
 import java.util.ArrayList;
@@ -30,11 +31,17 @@ class RoutedShop {
     /** Writes a note to each source of {@code shop.keys}, and dies after the decision. */
     public static void main(String[] arguments) {
         ConfigurableApplicationContext context = start(List.of(arguments));
-        Notes notes = context.getBean(Notes.class);
+        Notes notes = notes(context, context.getEnvironment().getRequiredProperty("shop.early-prepare", Boolean.class));
         String[] keys = context.getEnvironment().getRequiredProperty("shop.keys", String[].class);
 
         notes.global(() -> List.of(keys).forEach(key -> notes.inNewTransaction(key, () -> notes.insert("killed"))));
         Runtime.getRuntime().halt(0);
+    }
+
+    static Notes notes(ConfigurableApplicationContext context, boolean earlyPrepare) {
+        return earlyPrepare
+                ? context.getAutowireCapableBeanFactory().createBean(EarlyNotes.class)
+                : context.getBean(Notes.class);
     }
 
     static ConfigurableApplicationContext start(List<String> arguments) {
@@ -55,8 +62,6 @@ class RoutedShop {
                 "true",
                 "spring.datasource.dynamic.hikari.min-idle",
                 "0",
-                "concordat.defaults",
-                "2027-3",
                 "concordat.participant.requires-new",
                 "join",
                 "concordat.coordinator.urls",
@@ -120,6 +125,27 @@ class RoutedShop {
 
         public List<String> find(String note) {
             return jdbc.query("select text from note where text = ?", (row, number) -> row.getString(1), note);
+        }
+    }
+
+    /** Selects early prepare. */
+    static class EarlyNotes extends Notes {
+
+        EarlyNotes(JdbcTemplate jdbc) {
+            super(jdbc);
+        }
+
+        @Override
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        public void global(Runnable work) {
+            work.run();
+        }
+
+        @Override
+        @GlobalTransactional(prepare = Prepare.ON_RETURN)
+        @DSTransactional
+        public void globalAndAcrossSources(Runnable work) {
+            work.run();
         }
     }
 

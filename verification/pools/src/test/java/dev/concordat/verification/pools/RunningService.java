@@ -2,6 +2,7 @@ package dev.concordat.verification.pools;
 
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
@@ -65,7 +66,6 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
                             .properties(
                                     "spring.main.banner-mode=off",
                                     "spring.application.name=bank",
-                                    "concordat.defaults=2027-3",
                                     "concordat.coordinator.urls=" + coordinator.url())
                             .properties(properties)
                             .run());
@@ -113,7 +113,11 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
     }
 
     int deposit() {
-        return inBranch(GlobalTransactionOptions.DEFAULTS, () -> jdbc().update(
+        return deposit(Prepare.DEFAULT);
+    }
+
+    int deposit(Prepare prepare) {
+        return inBranch(GlobalTransactionOptions.DEFAULTS.withPrepare(prepare), () -> jdbc().update(
                         "update account set balance = balance + 1 where id = 1"));
     }
 

@@ -60,7 +60,6 @@ final class ShopOnPool implements AutoCloseable {
                         "spring.main.banner-mode=off",
                         "spring.application.name=shop",
                         "concordat.participant.writes-outside=allow",
-                        "concordat.defaults=2027-3",
                         "concordat.coordinator.urls=" + coordinator.url())
                 .properties(properties)
                 .run();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.Prepare;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlServer;
 import java.sql.Connection;
@@ -73,8 +74,8 @@ class StartupTrialIT {
                 (HikariDataSource) Pool.HIKARI.create(RunningService.createDatabase(Server.MARIADB), 1, false)) {
             pool.setConnectionInitSql("select * from account");
             // A pool of one connection admits no conversation.
-            try (RunningService service = RunningService.start(pool, "concordat.single-transaction=false")) {
-                assertThat(service.deposit()).isOne();
+            try (RunningService service = RunningService.start(pool)) {
+                assertThat(service.deposit(Prepare.ON_RETURN)).isOne();
             }
         }
         assertThat(output).doesNotContain("XAER", "Could not verify");

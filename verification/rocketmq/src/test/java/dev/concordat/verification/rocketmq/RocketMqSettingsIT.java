@@ -12,9 +12,8 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -34,13 +33,9 @@ class RocketMqSettingsIT {
     @EnableAutoConfiguration
     static class Application {}
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--concordat.defaults=2027",
-                "--spring.autoconfigure.exclude=dev.concordat.outbox.autoconfigure.OutboxAutoConfiguration"
-            })
-    void sendWithoutThePropertyOrTheOutboxLeavesWithOneWarning(String setting, CapturedOutput output) {
+    @Test
+    void sendWithoutTheOutboxLeavesWithOneWarning(CapturedOutput output) {
+        String setting = "--spring.autoconfigure.exclude=dev.concordat.outbox.autoconfigure.OutboxAutoConfiguration";
         try (ConfigurableApplicationContext context = start(Broker.SHARED.address(), setting)) {
             RocketMQTemplate template = context.getBean(RocketMQTemplate.class);
             template.syncSend("orders", "outside");
@@ -56,15 +51,15 @@ class RocketMqSettingsIT {
             assertThat(output)
                     .containsOnlyOnce("bypass the outbox")
                     .contains(
-                            "concordat.defaults=2027-3 (without concordat.outbox.rocketmq=false)",
+                            "dev.concordat:concordat-outbox",
                             "bean=rocketMQTemplate, caller=" + getClass().getName());
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--spring.main.lazy-initialization=true", "--concordat.outbox.rocketmq=false"})
-    void storedMessageIsPublishedAfterARestart(String setting) {
-        try (ConfigurableApplicationContext context = start(ClosedPort.ADDRESS, "--concordat.outbox.rocketmq=true")) {
+    @Test
+    void storedMessageIsPublishedAfterALazyRestart() {
+        String setting = "--spring.main.lazy-initialization=true";
+        try (ConfigurableApplicationContext context = start(ClosedPort.ADDRESS, setting)) {
             context.getBean(GlobalTransactionTemplate.class)
                     .execute(transaction ->
                             context.getBean(RocketMQTemplate.class).syncSend("orders", "stored"));

@@ -30,8 +30,8 @@ final class Comparison {
     private int firstCustomer;
     private int commits;
 
-    Comparison(Service service, boolean settingEverywhere, Resources resources) throws IOException, SQLException {
-        services = new ScriptedServices(service, settingEverywhere, resources);
+    Comparison(Service service, Resources resources) throws IOException, SQLException {
+        services = new ScriptedServices(service, resources);
         actual = new Observer(services, services.tables, services.surroundings.broker);
         Monolith monolith = new Monolith(service, resources);
         expected = new Observer(monolith, monolith.tables, monolith.broker);

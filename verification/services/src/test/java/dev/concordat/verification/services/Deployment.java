@@ -46,7 +46,7 @@ final class Deployment {
     }
 
     private Instance start(String name, Tables own, Database route, URI coordinatorUrl) throws SQLException {
-        int smallPool = service.has(Setting.RECOMMENDED) ? 3 : 2;
+        int smallPool = service.has(Setting.EARLY_PREPARE) ? 2 : 3;
         return new Instance(
                 service,
                 surroundings,

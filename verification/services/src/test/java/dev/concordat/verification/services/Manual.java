@@ -8,7 +8,6 @@ import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.UnstorableResultException;
 import dev.concordat.verification.services.app.Request;
 import dev.concordat.verification.services.plan.Plan;
-import dev.concordat.verification.services.plan.Plan.Ending;
 import dev.concordat.verification.services.plan.Plan.Feature;
 import dev.concordat.verification.services.plan.Plan.Option;
 import dev.concordat.verification.services.plan.Plan.Repeat;
@@ -22,17 +21,15 @@ record Manual(Service service, Plan plan) {
 
     /** Whether the outcome means that the work has committed. The test loses only decisions to commit. */
     boolean isCommit(Outcome outcome) {
-        return outcome.returned()
-                || outcome.threw(UnknownOutcomeException.class)
-                || (outcome.failure() instanceof Request.PlannedCheckedException
-                        && !plan.has(Feature.SAGA)
-                        && !service.has(Setting.RECOMMENDED));
+        return outcome.returned() || outcome.threw(UnknownOutcomeException.class);
     }
 
-    /** Whether the branches stay open until the commit. Sagas and consistent reads ignore the recommended settings. */
+    /** Whether the branches stay open until the commit. By default, those of sagas and consistent reads do not. */
     boolean isConversation() {
         return plan.has(Feature.CONVERSATION)
-                || (service.has(Setting.RECOMMENDED) && !plan.has(Feature.SAGA) && !plan.has(Feature.CONSISTENT_READ));
+                || (!service.has(Setting.EARLY_PREPARE)
+                        && !plan.has(Feature.SAGA)
+                        && !plan.has(Feature.CONSISTENT_READ));
     }
 
     boolean allows(Outcome outcome) {
@@ -71,9 +68,7 @@ record Manual(Service service, Plan plan) {
                         && plan.returnsEntity()
                         && service.usesJpa()
                         && outcome.threw(UnstorableResultException.class))
-                || (service.has(Setting.RECOMMENDED)
-                        && plan.has(Option.OTHER_ISOLATION)
-                        && outcome.threw(Exception.class, "Declare the stronger level"))
+                || (plan.has(Option.OTHER_ISOLATION) && outcome.threw(Exception.class, "Declare the stronger level"))
                 || (writesInConsistentRead()
                         && (outcome.threw(BranchRefusedException.class)
                                 || outcome.threw(IllegalTransactionStateException.class)));
@@ -86,18 +81,13 @@ record Manual(Service service, Plan plan) {
                         || plan.hasStep(step -> step.action().writes()));
     }
 
-    /** Whether the repeat finds its key used. A failure that has only queried may use it up or not. */
-    boolean findsKeyUsed(Outcome first, Outcome repeat) {
-        if (!plan.has(Feature.KEY) || !isCommit(first) || plan.repeat() == Repeat.OVERLAPPING) {
-            return false;
-        }
-        return plan.ending() != Ending.CHECKED_EXCEPTION
-                || plan.hasStep(step -> step.action().writes())
-                || (!plan.steps().isEmpty() && rejectsUsedKey(repeat));
+    /** Whether the repeat finds its key used. */
+    boolean findsKeyUsed(Outcome first) {
+        return plan.has(Feature.KEY) && isCommit(first) && plan.repeat() != Repeat.OVERLAPPING;
     }
 
     boolean repeatsStoredResult() {
-        return plan.repeat() == Repeat.SAME && plan.ending() != Ending.CHECKED_EXCEPTION;
+        return plan.repeat() == Repeat.SAME;
     }
 
     boolean rejectsUsedKey(Outcome repeat) {

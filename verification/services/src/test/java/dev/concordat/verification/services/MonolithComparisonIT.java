@@ -61,7 +61,7 @@ class MonolithComparisonIT {
                 "Comparing %s; replay with -Dit.test=MonolithComparisonIT -Dscripts.seed=%d -Dscripts.count=%d%n",
                 suite, suite.seed(), indexes.length);
         try (Resources resources = new Resources()) {
-            Comparison comparison = new Comparison(suite.service(), suite.settingEverywhere(), resources);
+            Comparison comparison = new Comparison(suite.service(), resources);
             List<String> failures = new ArrayList<>();
             for (int i = 0; i < indexes.length && failures.size() < MAX_FAILURES; i++) {
                 Map<Aspect, String> differences = comparison.run(suite.script(indexes[i]), WAIT);

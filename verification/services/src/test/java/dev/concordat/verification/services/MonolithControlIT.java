@@ -31,13 +31,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The negative control: each aspect of the comparison fails if the initiator lacks {@code concordat.single-transaction}. */
+/** The negative control: each aspect of the comparison fails if the initiator has only a local transaction. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MonolithControlIT {
 
-    private static final int WITH_SETTING = 0;
-    private static final int WITHOUT_SETTING = 1;
+    private static final int INITIATOR = 0;
     private static final int CALLEE = 2;
 
     private final Resources resources = new Resources();
@@ -47,7 +46,7 @@ class MonolithControlIT {
     void deploy() throws IOException, SQLException {
         Service service = new Service(
                 Server.POSTGRESQL, Pool.HIKARI, JdbcProxy.NONE, Access.JDBC_CLIENT, Client.REST_CLIENT, Set.of());
-        comparison = new Comparison(service, false, resources);
+        comparison = new Comparison(service, resources);
     }
 
     @AfterAll
@@ -56,47 +55,32 @@ class MonolithControlIT {
     }
 
     static Stream<Arguments> methods() {
+        List<Operation> callBack =
+                List.of(action(Action.DEPOSIT), call(new Call(INITIATOR, List.of(local(Action.READ_BALANCE)))));
         return Stream.of(
-                arguments(
-                        "a write without @Transactional is refused",
-                        Aspect.RESULT,
-                        List.of(call(action(Action.DEPOSIT)))),
-                arguments(
-                        "a read misses an earlier write",
-                        Aspect.STEPS,
-                        List.of(call(local(Action.DEPOSIT)), call(local(Action.READ_BALANCE)))),
-                arguments(
-                        "a checked exception commits",
-                        Aspect.ROWS,
-                        List.of(call(local(Action.INSERT)), action(Action.THROW_CHECKED))),
-                arguments(
-                        "an event without a local transaction is dropped",
-                        Aspect.EVENTS,
-                        List.of(call(action(Action.PUBLISH)))),
-                arguments(
-                        "a listener of a reader runs after an abort",
-                        Aspect.EVENTS,
-                        List.of(call(local(Action.PUBLISH)), action(Action.THROW_UNCHECKED))),
-                arguments(
-                        "a message leaves after a checked exception",
-                        Aspect.MESSAGES,
-                        List.of(call(local(Action.SEND)), action(Action.THROW_CHECKED))),
-                arguments(
-                        "a cached value survives an abort",
-                        Aspect.CACHES,
-                        List.of(call(local(Action.DEPOSIT_AND_PUT)), action(Action.THROW_UNCHECKED))));
+                arguments("a response shows a missed write", Aspect.RESULT, callBack),
+                arguments("a call back misses an earlier write", Aspect.STEPS, callBack),
+                arguments("a callee's write survives a failure", Aspect.ROWS, failAfter(Action.INSERT)),
+                arguments("a listener runs despite a failure", Aspect.EVENTS, failAfter(Action.PUBLISH)),
+                arguments("a message leaves despite a failure", Aspect.MESSAGES, failAfter(Action.SEND)),
+                arguments("a cached value survives a failure", Aspect.CACHES, failAfter(Action.DEPOSIT_AND_PUT)));
+    }
+
+    private static List<Operation> failAfter(Action action) {
+        return List.of(call(local(action)), action(Action.THROW_CHECKED));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("methods")
-    void methodDiffersFromTheMonolithOnlyWithoutTheSetting(String fault, Aspect aspect, List<Operation> body) {
-        Block method = new Block(Boundary.GLOBAL, body);
+    void methodDiffersFromTheMonolithOnlyWithoutAGlobalTransaction(String fault, Aspect aspect, List<Operation> body) {
+        Block local = new Block(Boundary.TRANSACTIONAL, body);
+        Block global = new Block(Boundary.GLOBAL_AND_TRANSACTIONAL, body);
 
-        assertThat(comparison.run(new Script(WITHOUT_SETTING, method, false, false), Duration.ofSeconds(1)))
+        assertThat(comparison.run(new Script(INITIATOR, local, false, false), Duration.ofSeconds(1)))
                 .as(fault)
                 .containsKey(aspect);
         assertThat(comparison.run(
-                        new Script(WITH_SETTING, method, false, false),
+                        new Script(INITIATOR, global, false, false),
                         Duration.ofSeconds(Long.getLong("scripts.wait", 30))))
                 .isEmpty();
     }

@@ -38,7 +38,7 @@ class MyBatisCallsBackIT {
     void deploy() throws IOException, SQLException {
         Service service = new Service(
                 Server.POSTGRESQL, Pool.HIKARI, JdbcProxy.NONE, Access.MYBATIS, Client.REST_CLIENT, Set.of());
-        comparison = new Comparison(service, true, resources);
+        comparison = new Comparison(service, resources);
     }
 
     @AfterAll

@@ -42,7 +42,12 @@ class RegressionsIT {
     @EnumSource(names = {"JPA", "MYBATIS"})
     void cachesServeNeitherUndecidedNorReplacedRows(Access access) {
         Service service = new Service(
-                Server.POSTGRESQL, Pool.HIKARI, JdbcProxy.NONE, access, Client.REST_CLIENT, Set.of(Setting.CACHES));
+                Server.POSTGRESQL,
+                Pool.HIKARI,
+                JdbcProxy.NONE,
+                access,
+                Client.REST_CLIENT,
+                Set.of(Setting.CACHES, Setting.EARLY_PREPARE));
         List<Step> steps = Stream.of(Action.INSERT, Action.PREFETCH)
                 .map(action -> new Step(action, Route.CALL, 0, false))
                 .toList();
@@ -75,7 +80,7 @@ class RegressionsIT {
                 JdbcProxy.NONE,
                 Access.JDBC_CLIENT,
                 Client.REST_CLIENT,
-                Set.of(Setting.AUTO_COMMIT_OFF, Setting.POOL_CHECKS));
+                Set.of(Setting.AUTO_COMMIT_OFF, Setting.POOL_CHECKS, Setting.EARLY_PREPARE));
         Plan plan = new Plan(
                 Set.of(),
                 Threading.COMMON_POOL,
@@ -113,8 +118,7 @@ class RegressionsIT {
     @ParameterizedTest
     @EnumSource(Server.class)
     void myBatisReadsThroughC3p0WithoutALocalTransaction(Server server) {
-        Service service = new Service(
-                server, Pool.C3P0, JdbcProxy.NONE, Access.MYBATIS, Client.REST_CLIENT, Set.of(Setting.RECOMMENDED));
+        Service service = new Service(server, Pool.C3P0, JdbcProxy.NONE, Access.MYBATIS, Client.REST_CLIENT, Set.of());
         Plan plan = new Plan(
                 Set.of(),
                 Threading.CALLER,
@@ -142,7 +146,7 @@ class RegressionsIT {
         Operation.Block method = new Operation.Block(
                 Operation.Boundary.GLOBAL, List.of(deposit, new Operation.Call(1, List.of(deposit))));
         try (Resources resources = new Resources()) {
-            Comparison comparison = new Comparison(service, false, resources);
+            Comparison comparison = new Comparison(service, resources);
 
             assertThat(comparison.run(new Script(0, method, false, true), Duration.ofSeconds(30)))
                     .isEmpty();

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
-/** Three services with the starter, each with its database. Service 0 always has {@code concordat.single-transaction}. */
+/** Three services with the starter, each with its database.  */
 final class ScriptedServices implements Execution.Host {
 
     /** A call back to a waiting service needs connections of its own, two under {@code SUPPORTS}. */
@@ -27,7 +27,7 @@ final class ScriptedServices implements Execution.Host {
     private final List<Instance> instances = new ArrayList<>();
     private final InMemoryCoordinator coordinator;
 
-    ScriptedServices(Service service, boolean settingEverywhere, Resources resources) throws IOException, SQLException {
+    ScriptedServices(Service service, Resources resources) throws IOException, SQLException {
         coordinator = resources.add(new InMemoryCoordinator("concordat"));
         for (int index = 0; index < Script.SERVICES; index++) {
             Tables own = resources.add(new Tables(service.server()));
@@ -40,8 +40,7 @@ final class ScriptedServices implements Execution.Host {
                     POOL_SIZE,
                     "spring.application.name=service-" + index,
                     "spring.main.sources=" + ServiceBeans.class.getName(),
-                    "concordat.coordinator.urls=" + coordinator.url(),
-                    "concordat.single-transaction=" + (index == 0 || settingEverywhere))));
+                    "concordat.coordinator.urls=" + coordinator.url())));
         }
     }
 

@@ -23,12 +23,7 @@ final class SingleService implements AutoCloseable {
 
     SingleService(Access access, Class<?> beans) throws SQLException {
         Service service = new Service(
-                Server.POSTGRESQL,
-                Pool.HIKARI,
-                JdbcProxy.NONE,
-                access,
-                Client.REST_CLIENT,
-                Set.of(Setting.CACHES, Setting.RECOMMENDED));
+                Server.POSTGRESQL, Pool.HIKARI, JdbcProxy.NONE, access, Client.REST_CLIENT, Set.of(Setting.CACHES));
         tables = resources.add(new Tables(service.server()));
         instance = resources.add(new Instance(
                 service,

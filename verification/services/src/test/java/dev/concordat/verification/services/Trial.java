@@ -90,7 +90,7 @@ final class Trial {
 
     private void verifyRepeat(Outcome first, Outcome repeat) {
         Manual manual = new Manual(deployment.service, plan);
-        if (!manual.findsKeyUsed(first, repeat)) {
+        if (!manual.findsKeyUsed(first)) {
             verifyOutcome(plan.withoutFault(), plan.repeat(), repeat);
         } else if (manual.repeatsStoredResult()) {
             requireEqual(Rule.TRANSPARENT, "the stored result", committedResponse, repeat.toString());

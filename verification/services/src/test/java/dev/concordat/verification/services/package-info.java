@@ -3,8 +3,8 @@
  *
  * <p>In {@code GeneratedServicesIT}, a seed chooses a service (database, pool, data access, client, settings) and 25
  * plans (features, threads, values, steps, ending, a second request). A caller and a callee run each plan. A third copy
- * with {@code concordat.enabled=false} repeats what committed. Four services in five have {@code concordat.defaults}, and the
- * others use early prepare unless a plan selects a conversation.
+ * with {@code concordat.enabled=false} repeats what committed. One service in five uses early prepare,
+ * unless a plan selects a conversation.
  *
  * <ul>
  *   <li>Atomic: a failed request leaves no row or message, and plain reads see no undecided write.
@@ -26,7 +26,7 @@
  *
  * <h2>The comparison with a monolith</h2>
  *
- * <p>{@code MonolithComparisonIT} tests {@code concordat.single-transaction} against a reference that does not know the
+ * <p>{@code MonolithComparisonIT} tests the default rules against a reference that does not know the
  * manual. It runs each generated <em>script</em> on three services, and on a {@code Monolith}: the same beans on one
  * thread, without the starter, under one {@code @Transactional(rollbackFor = Exception.class)} per database.
  *
@@ -47,7 +47,7 @@
  * in the manual. Scripts have no caught failures, tasks, locks, suspended transactions or shared databases; the guide lists
  * how those differ.
  *
- * <p>{@code MonolithControlIT} shows that each kind of difference is found without the setting. CI runs 25 scripts on
+ * <p>{@code MonolithControlIT} shows that each kind of difference is found without a global transaction. CI runs 25 scripts on
  * each of seven services, which cover all pools, libraries and both databases. A failure prints a shrunk script and the
  * options that replay it. This runs 2,000 scripts, from a random seed or from {@code -Dscripts.seed}:
  *

@@ -224,7 +224,6 @@ final class Deployment implements AutoCloseable {
     private List<String> serviceArguments(String... more) {
         return Stream.concat(
                         Stream.of(
-                                "--concordat.single-transaction=true",
                                 SMALL_PROCESSOR_CACHE,
                                 "--concordat.timeout=" + Settings.RETENTION,
                                 "--spring.datasource.hikari.maximum-pool-size=8",

@@ -15,18 +15,10 @@ public final class RocketMqProducers implements ProducerCapture {
     private final Map<String, DefaultMQProducer> producers = new ConcurrentHashMap<>();
     private final Outbox outbox;
     private final Channels channels;
-    private final boolean enabled;
 
-    /** Creates the registry; {@code enabled} is the value of {@code concordat.outbox.rocketmq}. */
-    public RocketMqProducers(Outbox outbox, Channels channels, boolean enabled) {
+    public RocketMqProducers(Outbox outbox, Channels channels) {
         this.outbox = outbox;
         this.channels = channels;
-        this.enabled = enabled;
-    }
-
-    @Override
-    public boolean isEnabled() {
-        return enabled;
     }
 
     @Override

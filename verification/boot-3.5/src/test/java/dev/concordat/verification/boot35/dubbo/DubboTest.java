@@ -15,8 +15,6 @@ import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
-import dev.concordat.participant.internal.transaction.context.Signatures;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
@@ -57,7 +55,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A shop with {@code concordat.single-transaction} calls two instances of a stock service without it. */
+/** A shop  calls two instances of a stock service. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(OutputCaptureExtension.class)
@@ -94,15 +92,7 @@ class DubboTest {
         Database items = server.createDatabase();
         String drain = "concordat.participant.drain=1m";
         stock = own(new Node("stock", items, coordinator, Node.Application.class, drain, SECRET));
-        // This instance has not adopted the setting, and follows the rules of its caller.
-        otherStock = own(new Node(
-                "stock",
-                items,
-                coordinator,
-                Node.Application.class,
-                drain,
-                SECRET,
-                "concordat.single-transaction=false"));
+        otherStock = own(new Node("stock", items, coordinator, Node.Application.class, drain, SECRET));
         facade = own(new Facade(stock.url("dubbo")));
         shop = own(new Node(
                 "shop",
@@ -147,9 +137,7 @@ class DubboTest {
     void anUnsignedCallIsRefusedAndAbortsDespiteAFallback(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         Runnable unsigned = () -> {
-            BranchScope.current()
-                    .orElseThrow()
-                    .setPolicy(new ScopePolicy(true, true, null, Signatures.NONE, new UndoneCalls(false)), false);
+            BranchScope.current().orElseThrow().setPolicy(ScopePolicy.DEFAULT, false);
             addIgnoringFailure(remote, "count");
         };
 
@@ -290,7 +278,7 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
-    void aCalleeWithoutTheSettingFollowsItsCaller(String protocol) {
+    void aCallBackToTheInitiatorIsAtomic(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         stock.bean(StockService.class).next = stock.refer(shop.url(protocol));
 
@@ -479,22 +467,6 @@ class DubboTest {
         });
 
         assertThat(items(stock)).containsExactlyInAnyOrder("method", "application");
-    }
-
-    @Test
-    void withoutTheSettingACallIsLoggedOnce(CapturedOutput output) {
-        Stock remote = otherStock.refer(shop.url("dubbo"));
-
-        assertThatThrownBy(
-                        () -> otherStock.bean(GlobalTransactionTemplate.class).execute(transaction -> {
-                            remote.add("first");
-                            remote.add("second");
-                            throw new PlannedException();
-                        }))
-                .isInstanceOf(PlannedException.class);
-
-        assertThat(items(shop)).containsExactly("first", "second");
-        assertThat(output.getOut()).containsOnlyOnce("A Dubbo call in a global transaction is not atomic");
     }
 
     @ParameterizedTest

@@ -54,7 +54,6 @@ final class Node implements AutoCloseable {
                         "spring.datasource.url=" + database.url(),
                         "spring.datasource.username=" + database.user(),
                         "spring.datasource.password=" + database.password(),
-                        "concordat.defaults=2027-3",
                         "concordat.coordinator.urls=" + coordinator,
                         "concordat.await-completion=1m",
                         "concordat.participant.snapshots=true",

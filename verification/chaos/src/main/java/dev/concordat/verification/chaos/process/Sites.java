@@ -79,9 +79,12 @@ public final class Sites {
                 POSTGRES_PORT);
         Map<String, List<String>> extra = new LinkedHashMap<>();
         COORDINATORS.forEach(name -> extra.put(name, coordinatorArguments()));
-        SERVICES.forEach(name -> extra.put(name, serviceArguments(earlyPrepare)));
+        SERVICES.forEach(name -> extra.put(name, serviceArguments()));
         extra.merge("bank-b2", List.of("--concordat.participant.name=bank-b"), Sites::concat);
-        extra.merge("transfer", List.of("--transfer.banks.bank-b=" + bankBProxy), Sites::concat);
+        extra.merge(
+                "transfer",
+                List.of("--transfer.banks.bank-b=" + bankBProxy, "--transfer.early-prepare=" + earlyPrepare),
+                Sites::concat);
         return new StackPlan(repository, logs, ports, extra, sites());
     }
 
@@ -107,9 +110,8 @@ public final class Sites {
                 "--concordat.max-lifetime=PT24H");
     }
 
-    private List<String> serviceArguments(boolean earlyPrepare) {
+    private List<String> serviceArguments() {
         return List.of(
-                "--concordat.single-transaction=" + !earlyPrepare,
                 "--concordat.coordinator.token=" + TOKEN,
                 "--concordat.propagation.hosts=" + callableAddresses().collect(Collectors.joining(",")));
     }

@@ -103,7 +103,7 @@ public final class TestBed implements AutoCloseable {
      * Creates the hosts, disks and databases. A {@link Supervisor} must start the services.
      *
      * @param repository the root of the built source tree
-     * @param earlyPrepare whether the services run without {@code concordat.single-transaction}
+     * @param earlyPrepare whether the transfers select {@code Prepare.ON_RETURN}
      */
     public static TestBed create(Path repository, Path logs, boolean earlyPrepare) {
         return new TestBed(repository, logs, earlyPrepare, RunDirectory.create());

@@ -15,7 +15,7 @@ import java.util.Properties;
  * @param schedule the faults and their times
  * @param replay the flags that reproduce the schedule
  * @param reads the number of consistent reads that must succeed
- * @param earlyPrepare whether the services run without {@code concordat.single-transaction}
+ * @param earlyPrepare whether the transfers select {@code Prepare.ON_RETURN}
  */
 record Settings(Path repository, Path target, Schedule schedule, String replay, int reads, boolean earlyPrepare) {
 

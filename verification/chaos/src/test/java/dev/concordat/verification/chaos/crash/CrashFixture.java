@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Runs the sample as processes with crash points, and heals it after a fault. All services have {@code concordat.single-transaction}.
+ * Runs the sample as processes with crash points, and heals it after a fault.
  * The service bank-a uses MariaDB, and the others use PostgreSQL. Not thread-safe.
  */
 final class CrashFixture implements AutoCloseable {
@@ -48,8 +48,6 @@ final class CrashFixture implements AutoCloseable {
 
     /** Whether the bundled MariaDB runs on this platform. Otherwise bank-a uses PostgreSQL too. */
     static final boolean HAS_MARIADB = OS.LINUX.isCurrentOs() && "amd64".equals(System.getProperty("os.arch"));
-
-    private static final List<String> RECOMMENDED_SETTINGS = List.of("--concordat.single-transaction=true");
 
     private static final int NODES = 3;
     private static final int ACCOUNTS = 100;
@@ -121,21 +119,14 @@ final class CrashFixture implements AutoCloseable {
             }
             extra.put(node, arguments);
         }
-        extra.put("bank-a", RECOMMENDED_SETTINGS);
-        extra.put("transfer", withRecommendedSettings("--transfer.timeout=PT5S"));
+        extra.put("transfer", List.of("--transfer.timeout=PT5S"));
         extra.put(
                 "bank-b",
-                withRecommendedSettings(
-                        "--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
+                List.of("--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
         Path repository =
                 Path.of(System.getProperty("crash.repository", "../..")).toAbsolutePath();
         Path logs = temporary(Path.of("target/crash-logs").toAbsolutePath(), "rig-");
         return new StackPlan(repository, logs, ports, extra, sites);
-    }
-
-    static List<String> withRecommendedSettings(String... arguments) {
-        return Stream.concat(RECOMMENDED_SETTINGS.stream(), Stream.of(arguments))
-                .toList();
     }
 
     private static Path temporary(Path parent, String prefix) {

@@ -81,12 +81,11 @@ final class ParticipantScenarios {
         Violation.unlessEmpty(crashFixture.verifier().verify(new RetryingInitiator.Outcome(transaction.id(), false)));
     }
 
-    /** A1: an initiator without {@code concordat.single-transaction} dies permanently when both banks have prepared. */
+    /** A1: an initiator with early prepare dies permanently when both banks have prepared. */
     void initiatorDiesAfterEarlyPrepare() {
         Map<String, Long> before = crashFixture.ledgers().balances();
         CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.stack().bankB());
-        JavaProcess initiator =
-                crashFixture.stack().startTransferInstance(List.of("--concordat.single-transaction=false"));
+        JavaProcess initiator = crashFixture.stack().startTransferInstance(List.of("--transfer.early-prepare=true"));
         try {
             TransferClient client = new TransferClient(initiator.url());
             String request = RetryingInitiator.transferRequest(crashFixture.nextAccount());

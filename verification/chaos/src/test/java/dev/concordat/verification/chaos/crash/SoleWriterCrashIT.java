@@ -86,7 +86,7 @@ class SoleWriterCrashIT {
     private JavaProcess writer(String name, boolean onePhaseCommit, List<String> agent) throws IOException {
         Database database = stack.bankDatabase(0);
         int port = Ports.free();
-        List<String> arguments = CrashFixture.withRecommendedSettings(
+        List<String> arguments = List.of(
                 "--server.port=" + port,
                 "--spring.application.name=" + name,
                 "--spring.datasource.url=" + database.url(),

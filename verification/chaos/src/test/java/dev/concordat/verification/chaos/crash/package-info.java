@@ -3,7 +3,7 @@
  * must recover correctly. The points are rules for an agent that only these tests attach, so the shipped code contains
  * none of them.
  *
- * <p>The services have {@code concordat.single-transaction}. A transaction is a conversation that
+ * <p> A transaction is a conversation that
  * calls one bank on MariaDB once, and another on PostgreSQL twice. Its initiator is the test, or else the transfer service, which
  * calls each bank once. Some points and scenarios also run with early prepare ({@code ON_RETURN}).
  *

@@ -80,7 +80,6 @@ final class Banks implements AutoCloseable {
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        settings.put("concordat.defaults", "2027-3");
         if (jpa) {
             // Some transfers deliberately run each step in a local transaction of its own.
             settings.put("concordat.participant.missing-transactional", "allow");

@@ -56,7 +56,6 @@ class ClinicIT {
                         "--server.port=0",
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=desk",
-                        "--concordat.defaults=2027-3",
                         "--concordat.coordinator.urls=" + sharedServers.coordinator());
         visits = desk.getBean(Desk.Visits.class);
         http = desk.getBean(RestClient.class);

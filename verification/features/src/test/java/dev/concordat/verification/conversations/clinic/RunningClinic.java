@@ -43,7 +43,6 @@ final class RunningClinic implements AutoCloseable {
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
                 "--concordat.participant.instance=" + instance,
-                "--concordat.defaults=2027-3",
                 "--concordat.coordinator.urls=" + sharedServers.coordinator());
     }
 

@@ -12,7 +12,7 @@ import org.springframework.util.ClassUtils;
 @SpringBootApplication(proxyBeanMethods = false)
 public class ResponsesApplication {
 
-    /** {@code --servers} lists entries of the form {@code factory class:defaults:port}, which start in that order. */
+    /** {@code --servers} lists entries of the form {@code factory class:port}, which start in that order. */
     public static void main(String[] arguments) {
         String servers = String.valueOf(new SimpleCommandLinePropertySource(arguments).getProperty("servers"));
         for (String server : servers.split(",", -1)) {
@@ -20,7 +20,7 @@ public class ResponsesApplication {
             Class<?> factory = ClassUtils.resolveClassName(parts.get(0), null);
             SpringApplication application = new SpringApplication(ResponsesApplication.class);
             application.addInitializers(context -> ((GenericApplicationContext) context).registerBean(factory));
-            application.setDefaultProperties(Map.of("concordat.defaults", parts.get(1), "server.port", parts.get(2)));
+            application.setDefaultProperties(Map.of("server.port", parts.get(1)));
             application.run(arguments);
         }
     }

@@ -58,7 +58,6 @@ final class Comparison implements AutoCloseable {
                 .properties(
                         "spring.main.banner-mode=off",
                         "spring.application.name=" + Caller.CALLEE.value(),
-                        "concordat.defaults=" + service.defaults(),
                         "concordat.participant.session-settings="
                                 + (service.declares() ? sql.name(Variable.TENANT) : ""),
                         "concordat.participant.mysql-deadlock-detection=false",

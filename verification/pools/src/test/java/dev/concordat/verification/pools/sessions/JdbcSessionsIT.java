@@ -12,12 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares generated JDBC programs with and without the starter. The package's documentation has the details. */
 @Tag("long")
@@ -26,23 +24,18 @@ class JdbcSessionsIT {
 
     private static final int PROGRAMS_PER_SERVICE = Integer.getInteger("sessions.count", 100);
 
-    static Stream<Arguments> settings() {
-        return Stream.of("2027", "2027-3")
-                .flatMap(defaults -> Stream.of(Arguments.of(defaults, false), Arguments.of(defaults, true)));
-    }
-
     @Tag("postgresql")
-    @ParameterizedTest(name = "defaults={0}, declared={1}")
-    @MethodSource("settings")
-    void programsBehaveAsWithoutTheStarterOnPostgres(String defaults, boolean declares) throws SQLException {
-        compare(new Setup.Service(Server.POSTGRESQL, defaults, declares));
+    @ParameterizedTest(name = "declared={0}")
+    @ValueSource(booleans = {false, true})
+    void programsBehaveAsWithoutTheStarterOnPostgres(boolean declares) throws SQLException {
+        compare(new Setup.Service(Server.POSTGRESQL, declares));
     }
 
     @Tag("mysql")
-    @ParameterizedTest(name = "defaults={0}, declared={1}")
-    @MethodSource("settings")
-    void programsBehaveAsWithoutTheStarterOnMySql(String defaults, boolean declares) throws SQLException {
-        compare(new Setup.Service(Server.MARIADB, defaults, declares));
+    @ParameterizedTest(name = "declared={0}")
+    @ValueSource(booleans = {false, true})
+    void programsBehaveAsWithoutTheStarterOnMySql(boolean declares) throws SQLException {
+        compare(new Setup.Service(Server.MARIADB, declares));
     }
 
     @ParameterizedTest

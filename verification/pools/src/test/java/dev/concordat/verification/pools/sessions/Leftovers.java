@@ -62,7 +62,7 @@ final class Leftovers {
                 variable -> onSetInBranch(variable, Difference.SETTING_STAYS_IN_BRANCH));
         connection.assignments.forEach((variable, step) -> {
             if (!connection.hasOtherWork) {
-                onSetAlone(variable, step);
+                onSetAlone(variable);
             } else if (connection.changed().contains(variable) || unreset.contains(variable)) {
                 unreset.add(variable);
                 inThisCall.put(variable, Difference.SETTING_STAYS_WITH_CONNECTION);
@@ -73,24 +73,15 @@ final class Leftovers {
 
     private void onSetInBranch(Variable variable, Difference difference) {
         inThisCall.put(variable, difference);
-        if (!setup.isPostgres() || !setup.resetsBetweenCalls() || variable != Variable.NOTE) {
+        if (!setup.isPostgres() || variable != Variable.NOTE) {
             inLaterCalls.put(variable, difference);
         }
     }
 
-    private void onSetAlone(Variable variable, Step step) {
+    private void onSetAlone(Variable variable) {
         unreset.add(variable);
         inThisCall.remove(variable);
-        // The wrapper's reset comes first, so the value goes to the branch without a tenant.
-        boolean missesTenant = setup.stack() == Stack.WRAPPER && setup.service().declares();
-        boolean reachesLaterCalls = setup.isPostgres()
-                && !missesTenant
-                && !setup.resetsBetweenCalls()
-                && step.action() == Action.SET_CONFIG
-                && variable != Variable.SCHEMA;
-        if (!reachesLaterCalls) {
-            inLaterCalls.put(variable, Difference.SETTING_ENDS_WITH_CALL);
-        }
+        inLaterCalls.put(variable, Difference.SETTING_ENDS_WITH_CALL);
     }
 
     void onEndOfCall() {

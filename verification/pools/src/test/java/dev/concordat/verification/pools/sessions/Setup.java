@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record Setup(Service service, Stack stack, @Nullable Step choice) {
 
     /** The settings of a service. {@code declares} is whether {@link Variable#TENANT} is in its session settings. */
-    record Service(Server server, String defaults, boolean declares) {}
+    record Service(Server server, boolean declares) {}
 
     boolean isPostgres() {
         return service.server() == Server.POSTGRESQL;
@@ -26,10 +26,6 @@ record Setup(Service service, Stack stack, @Nullable Step choice) {
 
     int defaultIsolation() {
         return isPostgres() ? Connection.TRANSACTION_READ_COMMITTED : Connection.TRANSACTION_REPEATABLE_READ;
-    }
-
-    boolean resetsBetweenCalls() {
-        return !service.defaults().equals("2027");
     }
 
     boolean chooses(Variable variable) {

@@ -16,7 +16,7 @@
  * lists what programs avoid, each with its line in the manual. Programs use one connection at a time, on HikariCP with auto-commit
  * on, and have no roles, locks, calls back or early prepare. {@code Caller} replaces HTTP and the coordinator.
  *
- * <p>There are eight services: PostgreSQL and MariaDB, {@code concordat.defaults} 2027 and 2027-3, with and without a declared
+ * <p>There are four services: PostgreSQL and MariaDB, with and without a declared
  * setting. Each runs the seeds below {@code -Dsessions.count}, which {@code -Prandomized} raises. {@code -Dtest.mysql} selects MySQL
  * and its driver. A failure prints the shortest program that shrinking finds, and the command that replays its seed:
  *

@@ -26,20 +26,20 @@ class AnnotatedMethods {
         }
     }
 
-    static Method find(Plan plan) {
+    static Method find(Plan plan, Prepare prepare) {
         return Arrays.stream(AnnotatedMethods.class.getMethods())
-                .filter(method -> matches(method, plan))
+                .filter(method -> matches(method, plan, prepare))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static boolean matches(Method method, Plan plan) {
+    private static boolean matches(Method method, Plan plan, Prepare prepare) {
         GlobalTransactional global = method.getAnnotation(GlobalTransactional.class);
         return global != null
                 && method.isAnnotationPresent(Transactional.class) == (plan.style() == Style.BOTH_ANNOTATIONS)
                 && global.idempotencyKey().isEmpty() != plan.has(Feature.KEY)
                 && (global.locks().length > 0) == plan.has(Feature.LOCK)
-                && (global.prepare() == Prepare.ON_REQUEST) == plan.has(Feature.CONVERSATION)
+                && global.prepare() == prepare
                 && global.saga() == plan.has(Feature.SAGA)
                 && (global.snapshot().length > 0) == plan.has(Feature.CONSISTENT_READ);
     }
@@ -125,6 +125,50 @@ class AnnotatedMethods {
     @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock")
     @Transactional
     public Receipt bothWithKeyAndLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(prepare = Prepare.ON_RETURN)
+    public Receipt earlyGlobal(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", prepare = Prepare.ON_RETURN)
+    public Receipt earlyGlobalWithKey(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(locks = "#call.lock", prepare = Prepare.ON_RETURN)
+    public Receipt earlyGlobalWithLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock", prepare = Prepare.ON_RETURN)
+    public Receipt earlyGlobalWithKeyAndLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(prepare = Prepare.ON_RETURN)
+    @Transactional
+    public Receipt earlyBoth(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", prepare = Prepare.ON_RETURN)
+    @Transactional
+    public Receipt earlyBothWithKey(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(locks = "#call.lock", prepare = Prepare.ON_RETURN)
+    @Transactional
+    public Receipt earlyBothWithLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock", prepare = Prepare.ON_RETURN)
+    @Transactional
+    public Receipt earlyBothWithKeyAndLock(Call call, Value argument) throws Exception {
         return call.body.call();
     }
 }

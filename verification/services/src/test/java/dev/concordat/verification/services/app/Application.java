@@ -80,7 +80,6 @@ public class Application {
                         "spring.autoconfigure.exclude=" + unusedAutoConfigurations(service),
                         "spring.jpa.open-in-view=" + (service.access() == Access.JPA_OPEN_IN_VIEW),
                         "spring.threads.virtual.enabled=" + service.has(Setting.VIRTUAL_THREADS),
-                        "concordat.defaults=" + (service.has(Setting.RECOMMENDED) ? "2027-3" : ""),
                         // Plans and scripts begin their local transactions in the method's body.
                         "concordat.participant.missing-transactional=allow",
                         "concordat.propagation.secrets=a-secret-that-only-these-tests-use",

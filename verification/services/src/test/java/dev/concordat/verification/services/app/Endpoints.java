@@ -3,10 +3,13 @@ package dev.concordat.verification.services.app;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.verification.services.plan.Plan;
 import dev.concordat.verification.services.plan.Plan.Ending;
 import dev.concordat.verification.services.plan.Plan.Feature;
 import dev.concordat.verification.services.plan.Plan.Repeat;
 import dev.concordat.verification.services.plan.Plan.Style;
+import dev.concordat.verification.services.plan.Service;
+import dev.concordat.verification.services.plan.Service.Setting;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +26,8 @@ record Endpoints(
         Actions actions,
         Interpreter interpreter,
         GlobalTransactionTemplate template,
-        List<AnnotatedMethods> beans) {
+        List<AnnotatedMethods> beans,
+        Service service) {
 
     /** A plan with this timeout waits for it, and must abort wherever it expires. */
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
@@ -71,20 +75,29 @@ record Endpoints(
             return template.execute(options(request, argument), transaction -> body.call());
         }
         AnnotatedMethods bean = beans.get(request.variant() == Repeat.OTHER_BEAN ? 1 : 0);
-        return (Receipt)
-                AnnotatedMethods.find(request.plan()).invoke(bean, new AnnotatedMethods.Call(request, body), argument);
+        return (Receipt) AnnotatedMethods.find(request.plan(), prepare(request.plan()))
+                .invoke(bean, new AnnotatedMethods.Call(request, body), argument);
     }
 
-    private static GlobalTransactionOptions options(Request request, Value argument) {
-        GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS.withName("order");
+    private Prepare prepare(Plan plan) {
+        if (plan.has(Feature.CONVERSATION)) {
+            return Prepare.ON_REQUEST;
+        }
+        return service.has(Setting.EARLY_PREPARE) && !plan.has(Feature.SAGA) && !plan.has(Feature.CONSISTENT_READ)
+                ? Prepare.ON_RETURN
+                : Prepare.DEFAULT;
+    }
+
+    private GlobalTransactionOptions options(Request request, Value argument) {
+        GlobalTransactionOptions options =
+                GlobalTransactionOptions.DEFAULTS.withName("order").withPrepare(prepare(request.plan()));
         for (Feature feature : request.plan().features()) {
             options = switch (feature) {
-                case CONVERSATION -> options.withPrepare(Prepare.ON_REQUEST);
                 case LOCK -> options.withLocks(request.lock());
                 case KEY -> options.withIdempotencyKey(request.key(), argument);
                 case SAGA -> options.withSaga();
                 case CONSISTENT_READ -> options.withSnapshot("caller", "callee");
-                case ONE_PHASE, TCC, OUTBOX -> options;
+                case CONVERSATION, ONE_PHASE, TCC, OUTBOX -> options;
             };
         }
         return request.plan().ending() == Ending.TIMEOUT ? options.withTimeout(SHORT_TIMEOUT) : options;

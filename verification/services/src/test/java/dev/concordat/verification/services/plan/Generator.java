@@ -31,7 +31,7 @@ public final class Generator {
     /** This many consecutive seeds combine every pool with every data access library. */
     static final int CYCLE = Pool.values().length * Access.values().length;
 
-    /** One in this many seeds lacks the recommended settings. It shares no factor with the cycle, so it meets every pool and library. */
+    /** One in this many seeds prepares early. It shares no factor with the cycle, so it meets every pool and library. */
     private static final int EARLY_PREPARE_EVERY = 5;
 
     private static final int PLANS = 25;
@@ -45,7 +45,7 @@ public final class Generator {
 
     public static Suite suite(long seed) {
         Generator generator = new Generator(seed);
-        Service service = generator.service(Math.floorMod(seed, CYCLE), (seed + 1) % EARLY_PREPARE_EVERY != 0);
+        Service service = generator.service(Math.floorMod(seed, CYCLE), (seed + 1) % EARLY_PREPARE_EVERY == 0);
         return new Suite(
                 seed,
                 service,
@@ -55,12 +55,12 @@ public final class Generator {
                         .toList());
     }
 
-    private Service service(int index, boolean recommended) {
+    private Service service(int index, boolean earlyPrepare) {
         int pools = Pool.values().length;
         Set<Setting> settings = subset(Setting.independent());
         settings.addAll(subset(new Setting[] {Setting.SNAPSHOTS, Setting.ONE_PHASE_COMMIT}));
-        if (recommended) {
-            settings.add(Setting.RECOMMENDED);
+        if (earlyPrepare) {
+            settings.add(Setting.EARLY_PREPARE);
         }
         return new Service(
                 pick(Server.values()),

@@ -29,7 +29,7 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
         GRPC,
         DUBBO;
 
-        /** Returns the clients that propagate without {@code concordat.single-transaction}, which some services lack. */
+        /** Returns the clients that plans use. Only scripts use Dubbo. */
         static Client[] ofPlans() {
             return EnumSet.complementOf(EnumSet.of(DUBBO)).toArray(Client[]::new);
         }
@@ -41,7 +41,7 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
 
     public enum Setting {
         AUTO_COMMIT_OFF,
-        /** Two connections, and with {@link #RECOMMENDED} a third for the conversation that a plan does not declare. */
+        /** Two connections, and without {@link #EARLY_PREPARE} a third for the conversation that a plan does not declare. */
         SMALL_POOL,
         /** Druid's wall, or a test query. */
         POOL_CHECKS,
@@ -50,12 +50,12 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
         VIRTUAL_THREADS,
         SNAPSHOTS,
         ONE_PHASE_COMMIT,
-        /** {@code concordat.defaults}. Without it, early prepare is the default. */
-        RECOMMENDED;
+        /** Transactions select {@code Prepare.ON_RETURN}, unless their plan declares a conversation. */
+        EARLY_PREPARE;
 
         /** Returns the settings that are chosen at random and covered in pairs. Plans do not depend on the other one. */
         public static Setting[] independent() {
-            return EnumSet.complementOf(EnumSet.of(RECOMMENDED)).toArray(Setting[]::new);
+            return EnumSet.complementOf(EnumSet.of(EARLY_PREPARE)).toArray(Setting[]::new);
         }
     }
 

@@ -14,12 +14,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/**
- * A service, and an endless series of scripts for it.
- *
- * @param settingEverywhere whether the callees have {@code concordat.single-transaction} too
- */
-public record ScriptSuite(long seed, Service service, boolean settingEverywhere) {
+/** A service, and an endless series of scripts for it. */
+public record ScriptSuite(long seed, Service service) {
 
     /** The suites that CI runs. */
     public static List<ScriptSuite> fixed() {
@@ -39,7 +35,7 @@ public record ScriptSuite(long seed, Service service, boolean settingEverywhere)
                 cycle(Access.values(), seed),
                 cycle(Client.values(), seed),
                 settings);
-        return new ScriptSuite(seed, service, random.nextBoolean());
+        return new ScriptSuite(seed, service);
     }
 
     private static <T> T cycle(T[] values, long index) {

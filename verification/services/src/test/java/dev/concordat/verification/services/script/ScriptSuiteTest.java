@@ -33,8 +33,7 @@ class ScriptSuiteTest {
         assertThat(suites.stream().map(suite -> suite.service().server())).contains(Server.values());
         assertThat(suites.stream().map(suite -> suite.service().access())).contains(Access.values());
         assertThat(suites.stream().map(suite -> suite.service().client())).contains(Client.values());
-        assertThat(suites.stream().map(ScriptSuite::settingEverywhere)).contains(true, false);
-        for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.SMALL_POOL, Setting.RECOMMENDED))) {
+        for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.SMALL_POOL, Setting.EARLY_PREPARE))) {
             assertThat(suites.stream().map(suite -> suite.service().has(setting)))
                     .as("%s", setting)
                     .contains(true, false);

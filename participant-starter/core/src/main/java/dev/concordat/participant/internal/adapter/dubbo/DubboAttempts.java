@@ -80,7 +80,7 @@ final class DubboAttempts {
         if (scope == null) {
             return caller.equals(Thread.currentThread()) ? consumer.openWithoutScope(target) : Optional.empty();
         }
-        if (!consumer.carries(scope, target)) {
+        if (!consumer.carries(target)) {
             return Optional.empty();
         }
         Optional<String> obstacle = target.obstacle(reference, invocation);

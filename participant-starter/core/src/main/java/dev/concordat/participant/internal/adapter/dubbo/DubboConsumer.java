@@ -2,31 +2,19 @@ package dev.concordat.participant.internal.adapter.dubbo;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.support.OptOut;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.ScopeExtension;
-import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.dubbo.rpc.Invocation;
 import org.apache.dubbo.rpc.model.ModuleModel;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides what the calls of one Dubbo module carry. Thread-safe. */
 final class DubboConsumer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DubboConsumer.class);
-
-    /** Marks the scope of a Dubbo call. Its caller has the setting, which a saga or consistent read does not show. */
-    record FromDubbo() implements ScopeExtension {}
-
     private final ModuleModel module;
     private final Supplier<Optional<DubboContext>> context;
-    private final WarnOnce warned = new WarnOnce();
 
     DubboConsumer(ModuleModel module) {
         this.module = module;
@@ -49,37 +37,17 @@ final class DubboConsumer {
 
     /** Checks a call of a thread without a scope, which may have lost it. Returns the call if it carries the read-only marker. */
     Optional<OutgoingCall> openWithoutScope(DubboTarget target) {
-        boolean lost = ThreadBinding.strayThreadOrigin()
-                .filter(DubboConsumer::propagates)
-                .isPresent();
         return context.get()
-                .filter(found -> lost || found.policy().singleTransaction())
                 .map(DubboContext::outgoing)
                 .filter(calls -> !target.isExcludedFrom(calls))
                 .flatMap(calls -> calls.open(null, target.address(), null));
     }
 
-    /** Whether the call carries the transaction. Warns if it does not although it is not excluded. */
-    boolean carries(BranchScope scope, DubboTarget target) {
-        if (context.get()
+    /** Whether the call carries the transaction, as it does unless it is excluded. */
+    boolean carries(DubboTarget target) {
+        return context.get()
                 .filter(found -> target.isExcludedFrom(found.outgoing()))
-                .isPresent()) {
-            return false;
-        }
-        if (!propagates(scope) && warned.tryAcquire(target.toString())) {
-            LOG.warn(
-                    "A Dubbo call in a global transaction is not atomic: its writes stay when the transaction aborts."
-                            + " Set " + Recommended.SINGLE_TRANSACTION + ", or add the interface to"
-                            + " concordat.propagation.excluded-hosts, method={}",
-                    target);
-        }
-        return propagates(scope);
-    }
-
-    private static boolean propagates(BranchScope scope) {
-        return scope.rules().singleTransaction()
-                || scope.policy().singleTransaction()
-                || scope.extension(FromDubbo.class).isPresent();
+                .isEmpty();
     }
 
     /** Opens a call that {@link #carries} the transaction. */

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.adapter.dubbo;
 
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import java.util.List;
@@ -34,7 +33,6 @@ public final class DubboContext implements ApplicationListener<ContextClosedEven
     private final ApplicationContext spring;
     private final List<ModuleModel> modules;
     private final List<Registry> registries;
-    private final ScopePolicy policy;
     private final CallOpener outgoing;
     private final Supplier<Optional<IncomingCalls>> incoming;
     private final Runnable drain;
@@ -47,12 +45,10 @@ public final class DubboContext implements ApplicationListener<ContextClosedEven
      */
     public DubboContext(
             ApplicationContext spring,
-            ScopePolicy policy,
             CallOpener outgoing,
             Supplier<Optional<IncomingCalls>> incoming,
             Runnable drain) {
         this.spring = spring;
-        this.policy = policy;
         this.outgoing = outgoing;
         this.incoming = incoming;
         this.drain = drain;
@@ -78,10 +74,6 @@ public final class DubboContext implements ApplicationListener<ContextClosedEven
                             || (all.size() == 1 && !module.isLifeCycleManagedExternally()))
                     .findFirst();
         };
-    }
-
-    ScopePolicy policy() {
-        return policy;
     }
 
     CallOpener outgoing() {

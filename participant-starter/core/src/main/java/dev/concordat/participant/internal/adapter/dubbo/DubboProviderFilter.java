@@ -176,7 +176,6 @@ public final class DubboProviderFilter implements Filter {
     }
 
     private AsyncRpcResult run(IncomingCall call, Invoker<?> service, Invocation invocation) {
-        call.scope().extend(new DubboConsumer.FromDubbo());
         AsyncRpcResult result;
         try (BranchScope.Binding binding = call.scope().bind()) {
             result = (AsyncRpcResult) service.invoke(invocation);

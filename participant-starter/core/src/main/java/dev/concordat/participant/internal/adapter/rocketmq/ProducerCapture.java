@@ -5,9 +5,6 @@ import org.aopalliance.intercept.MethodInterceptor;
 /** Stores the messages of RocketMQ templates. The outbox provides it as a bean. */
 public interface ProducerCapture {
 
-    /** Whether new messages are stored. Those that are stored already are published in any case. */
-    boolean isEnabled();
-
     /** Publishes a template's messages through this {@code DefaultMQProducer} from now on, and returns the advice for its sends. */
     MethodInterceptor register(String template, Object producer);
 }

@@ -50,7 +50,7 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
             return bean;
         }
         if (producerType.isInstance(bean)) {
-            return withWarning(ProducerProxy.unwrap(bean), name);
+            return withCheck(ProducerProxy.unwrap(bean), name);
         }
         if (templateType == null || !templateType.isInstance(bean)) {
             return bean;
@@ -86,21 +86,22 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
     private Object proxyFor(String template, Object given) {
         Object producer = ProducerProxy.unwrap(given);
         Optional<MethodInterceptor> storing = capture().map(capture -> capture.register(template, producer));
-        if (!isCaptureEnabled()) {
-            return withWarning(producer, template);
+        if (storing.isEmpty()) {
+            return withCheck(producer, template);
         }
         if (!TransparentProxy.canExtend(ClassUtils.getUserClass(producer))) {
             throw new InvalidSettingException(
                     "The outbox cannot store the messages of the RocketMQTemplate '" + template + "', because "
                             + producer.getClass().getName() + " is final or has a final method.",
-                    "Remove the final modifiers, or give up atomicity with concordat.outbox.rocketmq=false.");
+                    "Remove the final modifiers.");
         }
         return ProducerProxy.create(producer, storing.orElseThrow());
     }
 
-    private Object withWarning(Object producer, String name) {
+    private Object withCheck(Object producer, String name) {
         if (TransparentProxy.canExtend(ClassUtils.getUserClass(producer))) {
-            return ProducerProxy.create(producer, new DirectSendWarning(name, isCaptureEnabled()));
+            return ProducerProxy.create(
+                    producer, new DirectSendCheck(name, capture().isPresent()));
         }
         LOG.warn(
                 "A RocketMQ producer is final or has a final method, so its sends are not checked. Its messages are"
@@ -113,17 +114,13 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
         return Optional.ofNullable(beans.getBeanProvider(ProducerCapture.class).getIfAvailable());
     }
 
-    private boolean isCaptureEnabled() {
-        return capture().filter(ProducerCapture::isEnabled).isPresent();
-    }
-
     /**
      * Covers the producers that were set during startup without passing a template's proxy. It also creates lazy templates,
      * because stored messages may be waiting for them.
      */
     @Override
     public void start() {
-        if (templateType != null && isCaptureEnabled()) {
+        if (templateType != null && capture().isPresent()) {
             beans.getBeansOfType(templateType, false, true);
         }
         withoutProducer.forEach((name, template) -> replaceProducer(template, name));

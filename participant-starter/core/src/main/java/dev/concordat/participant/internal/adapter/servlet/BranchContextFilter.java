@@ -164,7 +164,7 @@ public final class BranchContextFilter implements Filter {
             CallParameters parameters,
             @Nullable TicketCall ticket)
             throws IOException, CallRejectedException {
-        StatusCheck gate = new StatusCheck(header, ticket, request.getRequestURI(), calls.undoneCalls());
+        StatusCheck gate = new StatusCheck(header, ticket, request.getRequestURI());
         request.setAttribute(StatusCheckFilter.ATTRIBUTE, gate);
         if (forwarder.forwardOrReject(request, response, header, parameters, gate)) {
             return null;

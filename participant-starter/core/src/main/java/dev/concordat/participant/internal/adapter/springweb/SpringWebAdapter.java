@@ -17,7 +17,6 @@ import java.net.URI;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
@@ -31,18 +30,15 @@ public final class SpringWebAdapter {
 
     private final CallOpener calls;
     private final ClientHttpRequestInterceptor facade;
-    private final RestoredCalls restoredCalls;
 
     /**
      * Creates the adapter of one interceptor.
      *
      * @param facade the element of a client's chain that calls this instance
-     * @param lenient whether a client that had lost the interceptor may call any server without the starter
      */
-    public SpringWebAdapter(CallOpener calls, ClientHttpRequestInterceptor facade, BooleanSupplier lenient) {
+    public SpringWebAdapter(CallOpener calls, ClientHttpRequestInterceptor facade) {
         this.calls = calls;
         this.facade = facade;
-        this.restoredCalls = new RestoredCalls(calls, lenient);
     }
 
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
@@ -69,8 +65,10 @@ public final class SpringWebAdapter {
             URI address = address(request, hop);
             BranchScope scope = BranchScope.current().orElse(null);
             String header = hop.getHeaders().getFirst(TransactionHeader.NAME);
-            Optional<OutgoingCall> opened = RestoredClient.of(request).isPresent()
-                    ? restoredCalls.open(scope, hop.getMethod().name(), address, header)
+            // A restored client may call third parties. It sends the read-only marker to an unlisted host, whatever the
+            // method.
+            Optional<OutgoingCall> opened = RestoredClient.of(request).isPresent() && calls.isUnlisted(address)
+                    ? calls.open(scope, address, header)
                     : calls.open(scope, hop.getMethod().name(), address, header);
             if (hops > 0) {
                 InterceptorChain.rewindTo(facade, 1, execution);
@@ -199,29 +197,23 @@ public final class SpringWebAdapter {
         request.getHeaders().set(call.headerName(), header);
         call.setBody(body);
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
-        RestoredClient restored = RestoredClient.of(request).orElse(null);
         QueuedCalls.Watch queue = calls.queuedCalls().watch(call, address);
         ClientHttpResponse response;
         try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
             response = execution.execute(request, body);
         } catch (Throwable e) {
             queue.onNoResponse();
-            if (restored == null) {
-                call.onFailure(e);
-            } else {
-                restoredCalls.onFailure(call, address, e);
-            }
+            call.onFailure(e);
             throw e;
         }
         try {
             HttpHeaders headers = response.getHeaders();
             int status = response.getStatusCode().value();
             queue.onResponse(status);
-            if (restored == null) {
-                call.onResponse(status, name -> PortableHeaders.get(headers, name));
-            } else {
-                restoredCalls.onResponse(restored, call, address, status, name -> PortableHeaders.get(headers, name));
+            if (call.isEnlisted()) {
+                RestoredClient.of(request).ifPresent(client -> client.warnIfParticipating(address, headers));
             }
+            call.onResponse(status, name -> PortableHeaders.get(headers, name));
             return response;
         } catch (Throwable e) {
             queue.onNoResponse();

@@ -20,8 +20,7 @@ final class LocalTcc {
 
     private LocalTcc() {}
 
-    static @Nullable Object run(
-            TccMethod method, PlatformTransactionManager manager, MethodInvocation call, HandlerResults results)
+    static @Nullable Object run(TccMethod method, PlatformTransactionManager manager, MethodInvocation call)
             throws Throwable {
         BranchKey key = new BranchKey(IDS.next(), new BranchId("local"), null);
         Object bean = Objects.requireNonNull(call.getThis());
@@ -34,13 +33,13 @@ final class LocalTcc {
                         Object result = TccCalls.run(key, call::proceed);
                         Method confirm = method.confirm();
                         if (confirm != null) {
-                            method.invoke(bean, confirm, key, call.getArguments(), result, results);
+                            method.invoke(bean, confirm, key, call.getArguments(), result);
                         }
                         return result;
                     });
         } catch (Throwable e) {
             if (method.external()) {
-                cancel(method, manager, call, key, e, results);
+                cancel(method, manager, call, key, e);
             }
             throw e;
         }
@@ -51,17 +50,10 @@ final class LocalTcc {
             PlatformTransactionManager manager,
             MethodInvocation call,
             BranchKey key,
-            Throwable cause,
-            HandlerResults results) {
+            Throwable cause) {
         try {
             TccDatabase.complete(manager, manager.getTransaction(TccDatabase.REQUIRES_NEW), status -> {
-                method.invoke(
-                        Objects.requireNonNull(call.getThis()),
-                        method.cancel(),
-                        key,
-                        call.getArguments(),
-                        null,
-                        results);
+                method.invoke(Objects.requireNonNull(call.getThis()), method.cancel(), key, call.getArguments(), null);
                 return true;
             });
         } catch (Throwable failed) {

@@ -62,8 +62,7 @@ final class TccHandlers {
                     handler,
                     branch,
                     values.readArguments(method, call.arguments()),
-                    method.takesResult(handler) ? values.readResult(method, call.result()) : null,
-                    methods.results());
+                    method.takesResult(handler) ? values.readResult(method, call.result()) : null);
         }
     }
 

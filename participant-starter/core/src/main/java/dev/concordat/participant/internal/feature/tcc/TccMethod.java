@@ -210,20 +210,14 @@ record TccMethod(
     }
 
     /** Calls a handler on the bean behind its proxies, whose advice could move the work out of the handler's local transaction. */
-    void invoke(
-            Object bean,
-            Method handler,
-            BranchKey branch,
-            @Nullable Object[] arguments,
-            @Nullable Object result,
-            HandlerResults results)
+    void invoke(Object bean, Method handler, BranchKey branch, @Nullable Object[] arguments, @Nullable Object result)
             throws Throwable {
         @Nullable Object[] values = Arrays.copyOf(arguments, handler.getParameterCount());
         if (takesResult(handler)) {
             values[arguments.length] = result;
         }
         Object target = targetOf(bean);
-        results.check(
+        HandlerResults.check(
                 handler, TccCalls.run(branch, () -> AopUtils.invokeJoinpointUsingReflection(target, handler, values)));
     }
 

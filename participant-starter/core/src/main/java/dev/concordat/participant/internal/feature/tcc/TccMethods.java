@@ -26,13 +26,11 @@ public final class TccMethods {
 
     private final ConfigurableListableBeanFactory beans;
 
-    private final HandlerResults results;
     private final Map<String, TccMethod> byName = new ConcurrentHashMap<>();
     private final Map<Class<?>, Map<Method, TccBranch>> declared = new ConcurrentHashMap<>();
     private volatile boolean started;
 
-    public TccMethods(ConfigurableListableBeanFactory beans, HandlerResults results) {
-        this.results = results;
+    public TccMethods(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
@@ -88,13 +86,9 @@ public final class TccMethods {
                     "Give each @TccBranch its own name, because the name selects the handlers.");
         }
         if (other == null) {
-            results.report(method);
+            HandlerResults.report(method);
         }
         return method;
-    }
-
-    HandlerResults results() {
-        return results;
     }
 
     /** Returns all TCC methods, including those of beans that have not been created, whose branches may still be open. */

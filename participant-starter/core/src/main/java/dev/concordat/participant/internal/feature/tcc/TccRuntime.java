@@ -96,7 +96,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     Object invoke(TccMethod method, MethodInvocation call) throws Throwable {
         if (BranchScope.current().isEmpty()) {
             contextless.get().check("the try of a TCC branch");
-            return LocalTcc.run(method, managers.of(method), call, methods.results());
+            return LocalTcc.run(method, managers.of(method), call);
         }
         ParticipantComponents participant = components.get();
         if (participant == null) {

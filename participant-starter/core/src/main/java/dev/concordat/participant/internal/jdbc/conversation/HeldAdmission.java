@@ -37,7 +37,6 @@ public final class HeldAdmission {
     private final List<PlaceRequest> queue = new ArrayList<>();
     private @Nullable Long drainStart;
     private boolean drainEnded;
-    private volatile boolean used;
     private volatile Supplier<Optional<String>> databaseProblem = Optional::empty;
 
     /** One use of a transaction's place. Closing it again has no effect. */
@@ -197,7 +196,6 @@ public final class HeldAdmission {
             KnownHolders holders = request.scope.holders();
             holders.recordReserved(instance);
             boolean awaited = drainStart == null || !request.ignoresDrain();
-            used = true;
             places.add(request.scope, request.connections, awaited, () -> holders.recordReleased(instance));
         }
         places.use(request.transaction());
@@ -329,11 +327,6 @@ public final class HeldAdmission {
     /** Returns the scopes that wait for a place. */
     public List<BranchScope> waitingScopes() {
         return locked(() -> queue.stream().map(request -> request.scope).toList());
-    }
-
-    /** Whether any transaction has ever had a place. */
-    public boolean wasUsed() {
-        return used;
     }
 
     public int waiting() {

@@ -61,12 +61,6 @@ public final class RegisteredDatabases implements LocalDatabases {
     }
 
     @Override
-    public boolean hasHeldAny() {
-        return registry.entries().stream()
-                .anyMatch(entry -> entry.held().admission().wasUsed());
-    }
-
-    @Override
     public boolean hasPrepared(TransactionId transaction) {
         return registry.entries().stream()
                 .anyMatch(entry -> hasPrepared(entry.database().resource().branches(), transaction));

@@ -48,9 +48,4 @@ public interface LocalDatabases {
 
     /** Rolls back the branches that this instance holds open for an aborted transaction, and refuses further ones. */
     default void abortHeld(TransactionId transaction, String reason) {}
-
-    /** Whether this instance has held any conversation since its start. */
-    default boolean hasHeldAny() {
-        return false;
-    }
 }

@@ -4,13 +4,11 @@ import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties.Mode;
-import dev.concordat.participant.internal.spring.properties.SingleTransactionProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
 import dev.concordat.participant.internal.transaction.demarcation.RollbackRules;
-import dev.concordat.protocol.PrepareMode;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +19,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.Environment;
 import org.springframework.transaction.TransactionDefinition;
@@ -51,8 +48,6 @@ final class LocalTransactionCheck {
     private final ListableBeanFactory beans;
     private final ApplicationRules localRules;
     private final Mode mode;
-    private final boolean singleTransaction;
-    private final PrepareMode defaultPrepare;
 
     /** A lazy bean is checked twice, and several beans can share a method. */
     private final WarnOnce logged = new WarnOnce();
@@ -62,12 +57,6 @@ final class LocalTransactionCheck {
         this.localRules = new ApplicationRules(() ->
                 beans.getBeanProvider(TransactionAttributeSource.class).stream().toList());
         this.mode = MissingTransactionalProperties.read(environment).missingTransactional();
-        this.singleTransaction = SingleTransactionProperties.isSet(environment);
-        this.defaultPrepare = singleTransaction
-                ? PrepareMode.ON_REQUEST
-                : Binder.get(environment)
-                        .bind("concordat.prepare", PrepareMode.class)
-                        .orElse(PrepareMode.ON_RETURN);
     }
 
     /** Warns of differing rollback rules, and returns the problem for {@link #report} if the method would lose JPA changes. */
@@ -96,19 +85,12 @@ final class LocalTransactionCheck {
     }
 
     void report(Collection<String> problems) {
-        if (mode == Mode.REJECT && !problems.isEmpty()) {
+        if (!problems.isEmpty()) {
             throw new InvalidSettingException(
-                    "JPA would not save the changes of these @GlobalTransactional methods, although the services that they call commit."
-                            + " concordat.participant.missing-transactional=reject stops the start:\n"
+                    "JPA would not save the changes of these @GlobalTransactional methods, although the services that they call commit:\n"
                             + String.join("\n", problems),
                     REMEDY);
         }
-        problems.stream()
-                .filter(logged::tryAcquire)
-                .forEach(problem -> LOG.warn(
-                        "JPA does not save the changes of a @GlobalTransactional method, although the services that it calls commit, problem={}, remedy={}",
-                        problem,
-                        REMEDY));
     }
 
     private void warnOfLocalRule(String location, String exception) {
@@ -128,11 +110,7 @@ final class LocalTransactionCheck {
                     .noneMatch(rule -> rule.getName().contains(exception) || rule.isAssignableFrom(Exception.class));
         }
         Class<?> thrown = ClassUtils.resolveClassName(exception, owner.getClassLoader());
-        boolean unchecked = RuntimeException.class.isAssignableFrom(thrown)
-                || Error.class.isAssignableFrom(thrown)
-                || thrown.isAssignableFrom(RuntimeException.class);
-        return (unchecked || singleTransaction || isSaga(global) || covers(global.rollbackFor(), thrown))
-                && !covers(global.noRollbackFor(), thrown)
+        return !covers(global.noRollbackFor(), thrown)
                 && Stream.of(global.rollbackFor()).noneMatch(thrown::equals);
     }
 
@@ -140,11 +118,8 @@ final class LocalTransactionCheck {
         return Stream.of(rules).anyMatch(rule -> rule.isAssignableFrom(thrown));
     }
 
-    private boolean isConversation(GlobalTransactional global) {
-        return !isSaga(global)
-                && (global.prepare() == Prepare.DEFAULT
-                        ? defaultPrepare == PrepareMode.ON_REQUEST
-                        : global.prepare() == Prepare.ON_REQUEST);
+    private static boolean isConversation(GlobalTransactional global) {
+        return !isSaga(global) && global.prepare() != Prepare.ON_RETURN;
     }
 
     private static boolean isSaga(GlobalTransactional global) {

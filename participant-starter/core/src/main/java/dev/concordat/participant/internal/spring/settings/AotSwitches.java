@@ -12,6 +12,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.SpringProperties;
@@ -58,6 +59,11 @@ public final class AotSwitches implements BeanDefinitionRegistryPostProcessor, E
         return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
     }
 
+    /** Whether the property binds to true. */
+    public static boolean isSet(Environment environment, String flag) {
+        return Binder.get(environment).bind(flag, Boolean.class).orElseGet(() -> false);
+    }
+
     /** Returns the definition that carries the build's switches, and the flag of each bean that has one, to run time. */
     public static BeanDefinition definition(Environment build, Map<String, String> flagsByBean) {
         RootBeanDefinition definition = new RootBeanDefinition(AotSwitches.class);
@@ -96,7 +102,7 @@ public final class AotSwitches implements BeanDefinitionRegistryPostProcessor, E
         }
         current.forEach(this::warnIfDifferent);
         flagsByBean.forEach((bean, flag) -> {
-            if (!Defaults.isSet(running, flag) && registry.containsBeanDefinition(bean)) {
+            if (!isSet(running, flag) && registry.containsBeanDefinition(bean)) {
                 registry.removeBeanDefinition(bean);
             }
         });

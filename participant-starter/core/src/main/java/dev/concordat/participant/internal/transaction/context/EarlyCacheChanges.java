@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.support.OptOut;
-import dev.concordat.participant.internal.support.Recommended;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +38,8 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
         if (early) {
             throw new IllegalTransactionStateException(
                     "Rejected the call of " + method.getDeclaringClass().getName() + "." + method.getName()
-                            + ", because it would change a cache before the global transaction is decided. Set "
-                            + Recommended.SINGLE_TRANSACTION + " at the initiator, change the cache in a"
+                            + ", because it would change a cache before the global transaction is decided, as in a saga."
+                            + " Change the cache in a"
                             + " @TransactionalEventListener, or call it from " + OptOut.METHOD);
         }
     }

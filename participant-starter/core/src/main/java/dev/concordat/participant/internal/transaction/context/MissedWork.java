@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.support.OptOut;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
@@ -99,9 +98,8 @@ public final class MissedWork {
         problemsBySite.forEach((site, problem) -> {
             if (WARNED.tryAcquire(problem + site)) {
                 LOG.warn(
-                        "A global transaction commits although part of its work is missing or was given up. Set "
-                                + Recommended.SINGLE_TRANSACTION
-                                + " at the initiator to abort instead, problem={}, at={}",
+                        "A global transaction commits although part of its work is missing or was given up."
+                                + " To abort instead, let exceptions propagate, and call join() or get() on every future, problem={}, at={}",
                         problem,
                         site);
             }

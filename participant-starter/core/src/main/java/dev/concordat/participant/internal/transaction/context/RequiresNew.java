@@ -50,7 +50,7 @@ public final class RequiresNew {
         if (mode != null) {
             return new Treatment(mode == Mode.INDEPENDENT, mode == Mode.JOIN, Writes.ALLOWED);
         }
-        return scope.policy().singleTransaction() && SagaContext.of(scope).isEmpty()
+        return SagaContext.of(scope).isEmpty()
                 ? new Treatment(true, false, Writes.REFUSED)
                 : new Treatment(independentByDefault, false, Writes.LOGGED);
     }

@@ -3,10 +3,10 @@ package dev.concordat.participant.internal.transaction.context;
 import dev.concordat.protocol.PrepareMode;
 
 /**
- * Lists what {@code concordat.single-transaction} changes in one global transaction. The initiator chooses the rules, and
- * its callees follow them whatever their own setting is.
+ * The rules of one global transaction. The initiator chooses them, and its callees follow them.
  *
- * @param singleTransaction whether the transaction began with that setting
+ * @param singleTransaction whether it behaves like one local transaction; false for a saga, a read-only call, and a call
+ *     whose header lacks {@code rules=single-transaction}
  * @param prepareMode when its branches prepare
  */
 public record TransactionRules(boolean singleTransaction, PrepareMode prepareMode) {

@@ -33,7 +33,7 @@ public record RollbackRules(
     }
 
     /** Whether a {@code noRollbackFor} shows that the application expects a commit after this exception. */
-    public boolean isTolerated(Throwable thrown) {
+    private boolean isTolerated(Throwable thrown) {
         return failures(thrown)
                 .anyMatch(failure ->
                         listed().tolerates(failure) || noRollbackRules().anyMatch(rule -> rule.getDepth(failure) >= 0));

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeatures;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -86,10 +85,6 @@ public final class IncomingCalls {
 
     public Signatures signatures() {
         return policy.signatures();
-    }
-
-    public UndoneCalls undoneCalls() {
-        return policy.undoneCalls();
     }
 
     /** Verifies and parses the value of {@link TransactionHeader#NAME}. Every transport calls this first. */

@@ -20,16 +20,14 @@ public final class StatusCheck implements ResponseGate {
     private final TransactionHeader header;
     private final @Nullable TicketCall ticket;
     private final String route;
-    private final UndoneCalls undoneCalls;
     private final AtomicBoolean handled = new AtomicBoolean();
     private volatile boolean undone;
 
     /** {@code ticket} is null unless the caller is a plain REST caller. */
-    public StatusCheck(TransactionHeader header, @Nullable TicketCall ticket, String route, UndoneCalls undoneCalls) {
+    public StatusCheck(TransactionHeader header, @Nullable TicketCall ticket, String route) {
         this.header = header;
         this.ticket = ticket;
         this.route = route;
-        this.undoneCalls = undoneCalls;
     }
 
     /** The response of a forwarded call has already passed the holder's error pages, so its status may contradict its decision. */
@@ -50,10 +48,11 @@ public final class StatusCheck implements ResponseGate {
         if (!undone || status >= Problem.BAD_REQUEST || !unchecked || handled.getAndSet(true)) {
             return Optional.empty();
         }
-        return undoneCalls
-                .onSuccess(route)
-                .filter(cause -> ticket == null || !ticket.tryAbort(new AbortCause(AbortCode.UNDONE_CALL, cause)))
-                .map(cause ->
-                        new Problem(Problem.CONFLICT, AbortCode.UNDONE_CALL.wireName(), "The call is undone", cause));
+        String cause = UndoneCalls.explain(route);
+        if (ticket != null && ticket.tryAbort(new AbortCause(AbortCode.UNDONE_CALL, cause))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Problem(Problem.CONFLICT, AbortCode.UNDONE_CALL.wireName(), "The call is undone", cause));
     }
 }

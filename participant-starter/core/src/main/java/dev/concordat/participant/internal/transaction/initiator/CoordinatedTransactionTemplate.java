@@ -7,8 +7,6 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.detection.RunningTasks;
-import dev.concordat.participant.internal.support.Recommended;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
@@ -28,8 +26,6 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -38,15 +34,12 @@ import org.springframework.util.ClassUtils;
 /** The {@link GlobalTransactionTemplate} implementation that completes transactions through the coordinators. */
 public final class CoordinatedTransactionTemplate implements GlobalTransactionTemplate, DisposableBean {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CoordinatedTransactionTemplate.class);
-
     private final Initiator initiator;
     private final List<TransactionFeature> features;
     private final LocalTransactionSuspender suspender;
     private final ScopePolicy policy;
     private final ContextlessWork contextless;
     private final ApplicationRules application;
-    private final WarnOnce warnedOfCommit = new WarnOnce();
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -147,7 +140,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
         @Override
         public BranchScope scope() {
-            return passedOn == null ? initiator.begin(options, plan, policy) : passedOn;
+            return passedOn == null ? initiator.begin(options, plan) : passedOn;
         }
 
         @Override
@@ -212,24 +205,6 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             initiator.abortAfterFailure(scope, thrown);
         } else if (next != Completion.OnFailure.ALREADY_ENDED) {
             completeAfterException(thrown, scope, rules.options());
-            warnOfCommit(thrown, scope, rules);
-        }
-    }
-
-    private void warnOfCommit(Throwable thrown, BranchScope scope, RollbackRules rules) {
-        if (!RollbackRules.isSuspending(scope)
-                && !rules.isTolerated(thrown)
-                && warnedOfCommit.tryAcquire(rules.code().get())) {
-            LOG.warn(
-                    "A global transaction has committed although its method threw a checked exception. To abort instead,"
-                            + " add rollbackFor = Exception.class or set " + Recommended.SINGLE_TRANSACTION
-                            + ". If the commit"
-                            + " is intended, list the exception in noRollbackFor, name={}, method={}, exception={},"
-                            + " transaction={}",
-                    rules.options().name(),
-                    rules.code().get(),
-                    thrown.getClass().getName(),
-                    scope.transaction());
         }
     }
 

@@ -15,7 +15,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
-import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.protocol.AbortHeader;
@@ -68,7 +67,7 @@ public final class Initiator {
     }
 
     /** Begins a transaction without contacting the coordinators. */
-    BranchScope begin(GlobalTransactionOptions options, CallPlan plan, ScopePolicy policy) {
+    BranchScope begin(GlobalTransactionOptions options, CallPlan plan) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException(
                     "A global transaction cannot begin inside a local one, because it would not include"
@@ -81,10 +80,10 @@ public final class Initiator {
         TransactionId id = ids.next();
         LOG.debug("Global transaction begun, transaction={}, name={}", id, options.name());
         // The steps of a saga commit separately, so it cannot behave like one transaction.
-        boolean single = policy.singleTransaction() && !options.saga() && options.resume() == null;
+        boolean single = !options.saga();
         PrepareMode prepare =
                 switch (options.prepare()) {
-                    case DEFAULT -> single ? PrepareMode.ON_REQUEST : settings.prepare();
+                    case DEFAULT -> single ? PrepareMode.ON_REQUEST : PrepareMode.ON_RETURN;
                     case ON_RETURN -> PrepareMode.ON_RETURN;
                     case ON_REQUEST -> PrepareMode.ON_REQUEST;
                 };

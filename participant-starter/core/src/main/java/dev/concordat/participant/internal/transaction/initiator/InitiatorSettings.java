@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.transaction.initiator;
 
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import java.time.Duration;
 
 /**
@@ -12,12 +11,10 @@ import java.time.Duration;
  * @param decisionBudget the longest wait for the coordinators' decision
  * @param abortBudget the longest time spent sending an abort; if that fails, participants learn the outcome by inquiry
  * @param awaitCompletion the longest wait after a decision to commit until all databases show the commit; zero for none
- * @param prepare the default prepare mode
  */
 public record InitiatorSettings(
         ParticipantName participant,
         Duration timeout,
         Duration decisionBudget,
         Duration abortBudget,
-        Duration awaitCompletion,
-        PrepareMode prepare) {}
+        Duration awaitCompletion) {}

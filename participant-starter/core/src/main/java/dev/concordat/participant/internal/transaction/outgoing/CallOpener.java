@@ -321,8 +321,8 @@ public final class CallOpener {
     void warnOfOlderCallee(CallTarget callTarget) {
         if (warned.tryAcquire("rules " + callTarget.host() + ":" + callTarget.port())) {
             LOG.warn(
-                    "The rules of concordat.single-transaction end at a called service that has a starter older than"
-                            + " 0.6 or none. Upgrade it, and let proxies forward the header Concordat-Rules, target={}",
+                    "A called service has not confirmed the rules of the transaction, so they end there. Let it return, and"
+                            + " let proxies forward, the header Concordat-Rules, target={}",
                     callTarget);
         }
     }

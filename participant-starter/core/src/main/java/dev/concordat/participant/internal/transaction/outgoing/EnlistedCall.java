@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -390,8 +391,7 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public void onSuccessDelivered() {
         if (undone) {
-            scope.policy().undoneCalls().onSuccess(callee()).ifPresent(cause -> scope.branches()
-                    .setRollbackOnly(AbortCode.UNDONE_CALL, cause));
+            scope.branches().setRollbackOnly(AbortCode.UNDONE_CALL, UndoneCalls.explain(callee()));
         }
     }
 

@@ -6,8 +6,6 @@ import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
-import dev.concordat.participant.internal.transaction.context.Signatures;
-import dev.concordat.participant.internal.transaction.context.UndoneCalls;
 import dev.concordat.participant.internal.transaction.incoming.TicketCalls;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -136,7 +134,7 @@ class TicketFaultsTest {
         request.addHeader(
                 TransactionHeader.NAME, new TicketContext(id, ClusterIds.STANDARD, TicketContext.newTicket()).format());
         MockHttpServletResponse response = new MockHttpServletResponse();
-        ScopePolicy policy = new ScopePolicy(true, false, null, Signatures.NONE, new UndoneCalls(true));
+        ScopePolicy policy = ScopePolicy.DEFAULT;
         BranchContextFilter filter = new BranchContextFilter(
                 TestDefaults.incomingCalls(BANK, scope -> null, Withdrawal.NONE, policy), tickets, null);
         new StatusCheckFilter().doFilter(request, response, (in, out) -> {

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests what statements outside a local transaction send under {@code concordat.single-transaction}. */
+/** Tests what statements outside a local transaction send . */
 class JoinedStatementsTest {
 
     private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Transactional.TxType;
 import java.io.IOException;
@@ -29,12 +30,10 @@ class LocalTransactionCheckTest {
 
     private static final String MODE = "concordat.participant.missing-transactional=";
 
-    private final ApplicationContextRunner withoutJpa = new ApplicationContextRunner()
-            .withUserConfiguration(Wiring.class)
-            .withPropertyValues("concordat.single-transaction=true");
+    private final ApplicationContextRunner withoutJpa =
+            new ApplicationContextRunner().withUserConfiguration(Wiring.class);
     private final ApplicationContextRunner withJpa =
             withoutJpa.withBean(EntityManagerFactory.class, () -> Mockito.mock(EntityManagerFactory.class));
-    private final ApplicationContextRunner rejecting = withJpa.withPropertyValues(MODE + "reject");
 
     @EnableTransactionManagement(proxyTargetClass = true)
     static class Wiring {
@@ -172,17 +171,17 @@ class LocalTransactionCheckTest {
     @ParameterizedTest
     @ValueSource(
             classes = {OnlyGlobal.class, ReadOnlyClass.class, SupportsClass.class, GlobalClass.class, Inheriting.class})
-    void warnsByDefault(Class<?> bean, CapturedOutput output) {
-        assertStarts(withJpa.withBean(bean));
-
-        assertThat(output)
-                .containsOnlyOnce(bean.getName() + ".pay")
-                .contains("Add @Transactional", "Propagation.SUPPORTS");
+    void rejectsByDefault(Class<?> bean) {
+        withJpa.withBean(bean).run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContaining(bean.getName() + ".pay")
+                .isInstanceOfSatisfying(InvalidSettingException.class, failure -> assertThat(failure.remedy())
+                        .contains("Add @Transactional", "Propagation.SUPPORTS")));
     }
 
     @Test
     void rejectionListsEveryMethod() {
-        rejecting.withBean(OnlyGlobal.class).withBean(ReadOnlyClass.class).run(context -> assertThat(context)
+        withJpa.withBean(OnlyGlobal.class).withBean(ReadOnlyClass.class).run(context -> assertThat(context)
                 .getFailure()
                 .hasMessageContainingAll(
                         "OnlyGlobal.pay has no @Transactional",
@@ -192,32 +191,24 @@ class LocalTransactionCheckTest {
     @ParameterizedTest
     @ValueSource(classes = {WritableClass.class, Overriding.class, Deliberate.class, Exempt.class})
     void acceptsWritableDeliberateAndExemptMethods(Class<?> bean) {
-        assertStarts(rejecting.withBean(bean));
+        assertStarts(withJpa.withBean(bean));
     }
 
     @Test
-    void reportsNothingIfAllowedOrWithoutJpa(CapturedOutput output) {
+    void reportsNothingIfAllowedOrWithoutJpa() {
         assertStarts(withJpa.withPropertyValues(MODE + "allow").withBean(OnlyGlobal.class));
         assertStarts(withoutJpa.withPropertyValues(MODE + "reject").withBean(OnlyGlobal.class));
-
-        assertThat(output).doesNotContain("JPA does not save");
     }
 
     @Test
-    void withoutTheSettingChecksOnlyConversations() {
-        ApplicationContextRunner early = rejecting.withPropertyValues("concordat.single-transaction=false");
-
-        assertStarts(early.withBean(OnlyGlobal.class));
-        early.withBean(Conversation.class)
+    void checksAnExplicitConversation() {
+        withJpa.withBean(Conversation.class)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("Conversation.pay"));
-        early.withBean(OnlyGlobal.class)
-                .withPropertyValues("concordat.prepare=on-request")
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("OnlyGlobal.pay"));
     }
 
     @Test
     void checksTheActualClassOfALazyBean() {
-        rejecting.withUserConfiguration(LazyBeans.class).run(context -> {
+        withJpa.withUserConfiguration(LazyBeans.class).run(context -> {
             assertThat(context.getBean("correct")).isInstanceOf(Overriding.class);
             assertThatThrownBy(() -> context.getBean("wrong")).rootCause().hasMessageContaining("ReadOnlyClass.pay");
         });
@@ -236,15 +227,6 @@ class LocalTransactionCheckTest {
         assertThat(output)
                 .contains("Rules.inherited,", "Rules.checked,", "Rules.byName,", "Rules.jakarta,", "Rules.other,")
                 .doesNotContain("Rules.fineBySuperclass,", "Rules.fineByChoice,", "Rules.fineByName,");
-    }
-
-    @Test
-    void acceptsALocalRuleForACheckedExceptionThatCommitsAnyway(CapturedOutput output) {
-        assertStarts(withoutJpa
-                .withPropertyValues("concordat.single-transaction=false")
-                .withBean(Rules.class));
-
-        assertThat(output).contains("Rules.inherited,").doesNotContain("Rules.checked,");
     }
 
     private static void assertStarts(ApplicationContextRunner runner) {

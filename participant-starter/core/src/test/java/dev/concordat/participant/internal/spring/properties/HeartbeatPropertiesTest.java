@@ -14,19 +14,13 @@ import org.springframework.mock.env.MockEnvironment;
 
 class HeartbeatPropertiesTest {
 
-    private static MockEnvironment defaults(String set) {
-        return new MockEnvironment().withProperty("concordat.defaults", set);
-    }
-
     private static Optional<Duration> timeout(String value) {
-        return HeartbeatProperties.timeout(defaults("2027-3").withProperty("concordat.heartbeat-timeout", value));
+        return HeartbeatProperties.timeout(new MockEnvironment().withProperty("concordat.heartbeat-timeout", value));
     }
 
     @Test
-    void onlyTheNewestDefaultsTurnHeartbeatsOn() {
-        assertThat(HeartbeatProperties.timeout(new MockEnvironment())).isEmpty();
-        assertThat(HeartbeatProperties.timeout(defaults("2027-2"))).isEmpty();
-        assertThat(HeartbeatProperties.timeout(defaults("2027-3"))).contains(Duration.ofSeconds(5));
+    void heartbeatsAreOnByDefault() {
+        assertThat(HeartbeatProperties.timeout(new MockEnvironment())).contains(Duration.ofSeconds(5));
     }
 
     @ParameterizedTest

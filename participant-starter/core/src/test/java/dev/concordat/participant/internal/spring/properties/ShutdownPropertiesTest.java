@@ -15,15 +15,11 @@ class ShutdownPropertiesTest {
         "unrelated, 1, PT30S",
         "spring.lifecycle.timeout-per-shutdown-phase, 2m, PT2M",
         "concordat.participant.drain, 5s,",
-        "concordat.participant.graceful-shutdown, false,",
-        "concordat.defaults, 2027-2,",
         "server.shutdown, IMMEDIATE,"
     })
     void conversationsGetTheTimeOfRequestsUnlessASettingOverridesIt(
             String property, String value, @Nullable Duration expected) {
-        MockEnvironment environment = new MockEnvironment()
-                .withProperty("concordat.defaults", "2027-3")
-                .withProperty(property, value);
+        MockEnvironment environment = new MockEnvironment().withProperty(property, value);
 
         assertThat(ShutdownProperties.requestTimeout(environment).orElse(null)).isEqualTo(expected);
     }

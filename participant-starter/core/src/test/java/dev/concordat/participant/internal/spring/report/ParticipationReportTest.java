@@ -66,19 +66,17 @@ class ParticipationReportTest {
         environment.setProperty("concordat.propagation.secrets", "a-secret");
         report();
         environment
-                .withProperty("concordat.defaults", "2027-2")
+                .withProperty("concordat.heartbeat-timeout", "off")
+                .withProperty("concordat.propagation.accept-tickets", "no")
                 .setProperty("concordat.threads.contextless-work", "warn");
         report();
 
         assertThat(output)
                 .contains(
-                        "defaults=none, singleTransaction=false, contextlessWork=reject, missingTransactional=warn,"
-                                + " paddedXaNames=false, acceptTickets=false, abortOnUndoneCall=false,"
-                                + " undeclaredSessionSettings=warn, mysqlDeadlockDetection=false, rocketmqOutbox=false",
-                        "defaults=2027-2, singleTransaction=true, contextlessWork=warn, missingTransactional=reject,"
-                                + " paddedXaNames=true, acceptTickets=true, abortOnUndoneCall=true,"
-                                + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, rocketmqOutbox=true,"
-                                + " resetSettingsBetweenCalls=true")
+                        "contextlessWork=reject, missingTransactional=reject, acceptTickets=true,"
+                                + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, heartbeatTimeout=5s",
+                        "contextlessWork=warn, missingTransactional=reject, acceptTickets=false,"
+                                + " undeclaredSessionSettings=reject, mysqlDeadlockDetection=true, heartbeatTimeout=off")
                 .doesNotContain("a-secret");
     }
 

@@ -12,7 +12,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Request;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.id.TransactionIds;
@@ -43,8 +42,7 @@ class AbortRetriesTest {
                     Duration.ofMinutes(2),
                     Duration.ofMillis(200),
                     Duration.ofMillis(200),
-                    Duration.ZERO,
-                    PrepareMode.ON_RETURN));
+                    Duration.ZERO));
 
     @AfterEach
     void stop() {

@@ -19,7 +19,6 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.net.URI;
@@ -52,12 +51,7 @@ class CompletionTest {
                 TestClients.of(
                         TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                 new InitiatorSettings(
-                        new ParticipantName("travel"),
-                        Duration.ofMinutes(1),
-                        budget,
-                        budget,
-                        Duration.ZERO,
-                        PrepareMode.ON_REQUEST));
+                        new ParticipantName("travel"), Duration.ofMinutes(1), budget, budget, Duration.ZERO));
         created.add(fresh);
         return fresh;
     }

@@ -17,7 +17,6 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import jakarta.persistence.EntityManager;
 import java.io.IOException;
@@ -50,12 +49,7 @@ class CoordinatedTransactionTemplateTest {
                     TestClients.of(
                             TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                     new InitiatorSettings(
-                            new ParticipantName("travel"),
-                            Duration.ofMinutes(1),
-                            BUDGET,
-                            BUDGET,
-                            Duration.ZERO,
-                            PrepareMode.ON_RETURN)),
+                            new ParticipantName("travel"), Duration.ofMinutes(1), BUDGET, BUDGET, Duration.ZERO)),
             List.of(manager));
 
     @AfterEach

@@ -16,7 +16,6 @@ import dev.concordat.participant.internal.transaction.outgoing.HostRules;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.net.URI;
@@ -55,12 +54,7 @@ class ExplainedAbortsTest {
                     TestClients.of(
                             TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                     new InitiatorSettings(
-                            new ParticipantName("orders"),
-                            Duration.ofMinutes(1),
-                            BUDGET,
-                            BUDGET,
-                            Duration.ZERO,
-                            PrepareMode.ON_RETURN)),
+                            new ParticipantName("orders"), Duration.ofMinutes(1), BUDGET, BUDGET, Duration.ZERO)),
             List.of());
 
     @BeforeEach

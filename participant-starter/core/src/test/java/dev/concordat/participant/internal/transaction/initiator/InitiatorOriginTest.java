@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.OriginHeader;
 import java.io.IOException;
@@ -43,8 +42,7 @@ class InitiatorOriginTest {
         URI url = URI.create("http://127.0.0.1:" + coordinator.getAddress().getPort());
         initiator = Initiators.of(
                 TestClients.of(TestClients.settings(List.of(url), null, BUDGET, BUDGET, BUDGET)),
-                new InitiatorSettings(
-                        new ParticipantName("travel"), BUDGET, BUDGET, BUDGET, Duration.ZERO, PrepareMode.ON_RETURN));
+                new InitiatorSettings(new ParticipantName("travel"), BUDGET, BUDGET, BUDGET, Duration.ZERO));
     }
 
     @AfterEach

@@ -10,6 +10,7 @@ import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchesHeader;
@@ -38,23 +39,18 @@ class InitiatorTest {
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final List<Initiator> created = new ArrayList<>();
-    private final Initiator initiator = initiator(BUDGET, PrepareMode.ON_REQUEST);
+    private final Initiator initiator = initiator(BUDGET);
 
-    private Initiator initiator(Duration budget, PrepareMode prepare) {
-        return initiator(budget, Duration.ZERO, prepare);
+    private Initiator initiator(Duration budget) {
+        return initiator(budget, Duration.ZERO);
     }
 
-    private Initiator initiator(Duration budget, Duration awaitCompletion, PrepareMode prepare) {
+    private Initiator initiator(Duration budget, Duration awaitCompletion) {
         Initiator fresh = Initiators.of(
                 TestClients.of(
                         TestClients.settings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                 new InitiatorSettings(
-                        new ParticipantName("travel"),
-                        Duration.ofMinutes(1),
-                        budget,
-                        budget,
-                        awaitCompletion,
-                        prepare));
+                        new ParticipantName("travel"), Duration.ofMinutes(1), budget, budget, awaitCompletion));
         created.add(fresh);
         return fresh;
     }
@@ -92,17 +88,17 @@ class InitiatorTest {
     }
 
     @Test
-    void prepareModeComesFromOptionsOrSettings() {
-        assertThat(Initiators.begin(initiator, OPTIONS).prepareMode()).isEqualTo(PrepareMode.ON_REQUEST);
-        assertThat(Initiators.begin(initiator(BUDGET, PrepareMode.ON_RETURN), OPTIONS)
-                        .prepareMode())
-                .isEqualTo(PrepareMode.ON_RETURN);
-        assertThat(Initiators.begin(initiator, OPTIONS.withPrepare(Prepare.ON_RETURN))
-                        .prepareMode())
-                .isEqualTo(PrepareMode.ON_RETURN);
-        assertThat(Initiators.begin(initiator(BUDGET, PrepareMode.ON_RETURN), OPTIONS.withPrepare(Prepare.ON_REQUEST))
-                        .prepareMode())
-                .isEqualTo(PrepareMode.ON_REQUEST);
+    void onlyASagaPreparesEarlyUnlessTheOptionsSelectAMode() {
+        assertThat(rulesOf(OPTIONS)).isEqualTo(new TransactionRules(true, PrepareMode.ON_REQUEST));
+        assertThat(rulesOf(OPTIONS.withPrepare(Prepare.ON_RETURN)))
+                .isEqualTo(new TransactionRules(true, PrepareMode.ON_RETURN));
+        assertThat(rulesOf(OPTIONS.withSaga())).isEqualTo(new TransactionRules(false, PrepareMode.ON_RETURN));
+        assertThat(rulesOf(OPTIONS.withSaga().withPrepare(Prepare.ON_REQUEST)))
+                .isEqualTo(new TransactionRules(false, PrepareMode.ON_REQUEST));
+    }
+
+    private TransactionRules rulesOf(GlobalTransactionOptions options) {
+        return Initiators.begin(initiator, options).rules();
     }
 
     @Test
@@ -129,7 +125,7 @@ class InitiatorTest {
 
     @Test
     void completedCommitNeedsNoSecondRequest() {
-        Initiator longTimeout = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
+        Initiator longTimeout = initiator(BUDGET, SHORT);
 
         longTimeout.complete(prepared(Initiators.begin(longTimeout, OPTIONS)), null);
 
@@ -142,7 +138,7 @@ class InitiatorTest {
      */
     @Test
     void awaitsCompletionAfterTheDecisionWhenConfigured() {
-        Initiator longTimeout = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
+        Initiator longTimeout = initiator(BUDGET, SHORT);
         coordinator.respondWith(request -> request.body().contains("\"completion\"")
                 ? StubCoordinator.refusing(request)
                 : new Response(200, "{\"status\":\"committing\",\"decision\":\"commit\"}"));
@@ -196,8 +192,7 @@ class InitiatorTest {
     void aCommitThatWasRefusedEverywhereIsAborted() {
         coordinator.respondWith(StubCoordinator::refusing);
 
-        assertThatThrownBy(() -> initiator(SHORT, PrepareMode.ON_RETURN)
-                        .complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
+        assertThatThrownBy(() -> initiator(SHORT).complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("coordinator-unavailable");
         assertThat(requests()).contains("commit").endsWith("abort");

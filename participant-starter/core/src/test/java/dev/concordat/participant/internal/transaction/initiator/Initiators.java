@@ -30,7 +30,7 @@ final class Initiators {
     }
 
     static BranchScope begin(Initiator initiator, GlobalTransactionOptions options) {
-        return initiator.begin(options, OptionRules.plan(options, CallerState.NONE), ScopePolicy.DEFAULT);
+        return initiator.begin(options, OptionRules.plan(options, CallerState.NONE));
     }
 
     static GlobalTransactionTemplate template(

@@ -22,7 +22,6 @@ import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.ClusterIds;
@@ -69,7 +68,7 @@ class OptionCombinationsTest {
         }
     };
     private final GlobalTransactionTemplate template = Initiators.template(
-            Initiators.of(clusters, new InitiatorSettings(SHOP, MINUTE, MINUTE, MINUTE, MINUTE, PrepareMode.ON_RETURN)),
+            Initiators.of(clusters, new InitiatorSettings(SHOP, MINUTE, MINUTE, MINUTE, MINUTE)),
             List.of(),
             new SnapshotReader(clusters, MINUTE, () -> null),
             keys,

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.adapter.rocketmq;
 
 import dev.concordat.participant.internal.detection.CallSites;
-import dev.concordat.participant.internal.support.Recommended;
 import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -12,30 +11,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of a send that does not wait for the global transaction, once per call site. Thread-safe. */
-final class DirectSendWarning implements MethodInterceptor {
+/** Rejects a send that bypasses the outbox. Without the outbox, warns once per call site. Thread-safe. */
+final class DirectSendCheck implements MethodInterceptor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DirectSendWarning.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DirectSendCheck.class);
     private static final CallSites SITES = new CallSites(List.of());
 
     private final WarnOnce callers = new WarnOnce();
     private final String bean;
-    private final boolean outboxEnabled;
+    private final boolean hasOutbox;
 
-    /** The send is rejected only if the outbox is enabled for RocketMQ. */
-    DirectSendWarning(String bean, boolean outboxEnabled) {
+    /** The send is rejected only if the application has the outbox. */
+    DirectSendCheck(String bean, boolean hasOutbox) {
         this.bean = bean;
-        this.outboxEnabled = outboxEnabled;
+        this.hasOutbox = hasOutbox;
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        BranchScope.current().ifPresent(this::warn);
+        BranchScope.current().ifPresent(this::check);
         return call.proceed();
     }
 
-    private void warn(BranchScope scope) {
-        if (outboxEnabled) {
+    private void check(BranchScope scope) {
+        if (hasOutbox) {
             throw Guards.refuse(
                     scope.transaction(),
                     "a send by the RocketMQ producer '" + bean
@@ -46,11 +45,10 @@ final class DirectSendWarning implements MethodInterceptor {
         if (callers.tryAcquire(caller)) {
             LOG.warn(
                     "RocketMQ messages that this call sends bypass the outbox, and are published even if the global transaction"
-                            + " aborts. Send through a RocketMQTemplate bean, with dev.concordat:concordat-outbox and "
-                            + Recommended.forFlag("concordat.outbox.rocketmq")
-                            + ", or give up atomicity by sending in another bean's method with"
+                            + " aborts. Send through a RocketMQTemplate bean, with dev.concordat:concordat-outbox,"
+                            + " or give up atomicity by sending in another bean's method with"
                             + " @GlobalTransactional(propagation = NOT_SUPPORTED)."
-                            + " With that dependency and configuration, a direct send is rejected,"
+                            + " With that dependency, a direct send is rejected,"
                             + " bean={}, caller={}",
                     bean,
                     caller);
