@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -132,11 +133,18 @@ class FacadeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/write", "/redirect", "/read"})
+    @ValueSource(strings = {"/write", "/read"})
     void aCallBehindAFacadeAborts(String path) throws IOException {
         get(path);
 
         assertThat(transaction.abortCause()).isEqualTo("no-participant");
+    }
+
+    @Test
+    void aRedirectBehindAFacadeIsALostCall() {
+        assertThatThrownBy(() -> get("/redirect")).hasMessage("status 302");
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
