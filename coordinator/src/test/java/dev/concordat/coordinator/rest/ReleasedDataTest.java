@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -95,13 +94,9 @@ class ReleasedDataTest {
                 "--concordat.restore.from=" + directory.resolve("state.backup"),
                 "--concordat.restore.lost-until=" + data.stoppedAt(),
                 "--concordat.raft.generation=2")) {
-            // This count includes the branches of undecided transactions.
-            Objects.requireNonNull(data.responses().get("/v1/participants"))
-                    .findParents("inDoubt")
-                    .forEach(item -> ((ObjectNode) item).remove("inDoubt"));
             data.responses().forEach((path, reported) -> {
                 if (isKeptByRestore(path, reported)) {
-                    assertReports(node, path, reported);
+                    assertReports(node, path, afterRestore(reported));
                 } else {
                     assertThat(get(node, path).status()).as(path).isEqualTo(path.startsWith("/v1/locks/") ? 404 : 410);
                 }
@@ -117,6 +112,17 @@ class ReleasedDataTest {
             return path.endsWith("-committing");
         }
         return !reported.has("transaction") || reported.has("decision");
+    }
+
+    /** Active LRAs lose their deadlines, and the branches of the dropped transactions are not counted as in doubt. */
+    private static JsonNode afterRestore(JsonNode reported) {
+        JsonNode expected = reported.deepCopy();
+        if (expected instanceof ObjectNode lra
+                && lra.path("status").asString("").equals("Active")) {
+            lra.put("finishTime", 0);
+        }
+        expected.findParents("inDoubt").forEach(participant -> ((ObjectNode) participant).remove("inDoubt"));
+        return expected;
     }
 
     /** The node may call only this test's participant, and so none of the ports that the release has stored. */
