@@ -45,7 +45,6 @@ final class ApiSignatures {
                 .flatMap(direct -> ClassUtils.getAllInterfacesForClassAsSet(direct).stream())
                 .forEach(parent -> facts.add("implements " + parent.getName()));
         facts.remove("extends java.lang.Object");
-        PatternSource.casesOf(type).ifPresent(cases -> facts.add(PatternSource.MATCHES.stripLeading() + cases));
         return facts.stream();
     }
 
