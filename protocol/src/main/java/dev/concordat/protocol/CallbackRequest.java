@@ -19,9 +19,4 @@ public record CallbackRequest(
     public CallbackRequest {
         branches = List.copyOf(branches);
     }
-
-    /** Creates a call that any instance can handle. */
-    public CallbackRequest(String coordinator, List<BranchCall> branches) {
-        this(coordinator, branches, null);
-    }
 }

@@ -15,10 +15,4 @@ public record LeaseRequest(
         @Nullable String url,
         @Nullable Duration ttl,
         @Nullable String channel,
-        @Nullable List<DatabaseRef> databases) {
-
-    /** Creates the lease of an instance that receives callbacks, which every coordinator version accepts. */
-    public LeaseRequest(String url, @Nullable Duration ttl) {
-        this(url, ttl, null, null);
-    }
-}
+        @Nullable List<DatabaseRef> databases) {}

@@ -39,7 +39,8 @@ class GoldenWireTest {
         return Stream.of(
                 Arguments.of(
                         "callback-request",
-                        new CallbackRequest("concordat", List.of(new BranchCall(ID, "1"), new BranchCall(ID, "2.1")))),
+                        new CallbackRequest(
+                                "concordat", List.of(new BranchCall(ID, "1"), new BranchCall(ID, "2.1")), null)),
                 Arguments.of(
                         "callback-request-instance",
                         new CallbackRequest("concordat", List.of(new BranchCall(ID, "1")), "i-7")),

@@ -72,9 +72,7 @@ public final class LeaseClient {
         };
     }
 
-    /**
-     * Returns the problem if the cluster ids differ, or else null. An older coordinator does not report its cluster.
-     */
+    /** Returns the problem if the cluster ids differ, or else null. */
     private static @Nullable String clusterMismatch(String expected, String reported) {
         return expected.equals(reported)
                 ? null

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Checks that the votes of one context's callees belong to the transaction's cluster, and names the cluster in the context's own
- * response. An older callee ignores the cluster of a call and prepares under its own, which would abort the branch while the
+ * response. A callee may ignore the cluster of a call and prepare under its own, which would abort the branch while the
  * transaction's cluster commits the others. Such a <em>misplaced</em> branch therefore aborts the transaction. Thread-safe.
  */
 public final class BranchClusterCheck {

@@ -331,8 +331,8 @@ public final class EnlistedCall implements OutgoingCall {
     private String explainNoParticipant(String detail) {
         CallTarget target = CallTarget.of(address);
         String advice = target.scheme().equals(CallTarget.DUBBO)
-                ? "the provider of " + target + " does not participate in global transactions. Its starter is missing,"
-                        + " disabled, or too old for Dubbo (0.5.0 or earlier). Add, enable or upgrade it. Adding the interface"
+                ? "the provider of " + target + " does not participate in global transactions. Its starter is missing"
+                        + " or disabled. Add or enable it. Adding the interface"
                 : detail + ", so it does not participate in global transactions. Add the starter there. If it"
                         + " is a participant, it must send the header even without branches (empty, or with"
                         + " a read-only item), and proxies must forward it. If it is a test's stub, use @ConcordatTest from"

@@ -80,8 +80,8 @@ public record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarge
         throw SnapshotGuard.reject(
                 scope,
                 target + " did not confirm the snapshot (status " + status + " without the header "
-                        + SnapshotHeader.ECHO + "). It has an older starter or none, runs on WebFlux, or a proxy"
-                        + " responded or dropped the header. Upgrade its starter, or add it to"
+                        + SnapshotHeader.ECHO + "). It has no starter, runs on WebFlux, or a proxy"
+                        + " responded or dropped the header. Add the starter, or add it to"
                         + " concordat.propagation.excluded-hosts if its data need not be consistent");
     }
 

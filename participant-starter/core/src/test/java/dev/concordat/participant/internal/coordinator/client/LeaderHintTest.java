@@ -45,7 +45,7 @@ class LeaderHintTest {
                             "c",
                             new ParticipantName("bank"),
                             "i-1",
-                            new LeaseRequest("http://localhost:1", null),
+                            new LeaseRequest("http://localhost:1", null, null, null),
                             BUDGET);
             client.commit(TRANSACTION, List.of(), BUDGET, BUDGET, true, null);
 
