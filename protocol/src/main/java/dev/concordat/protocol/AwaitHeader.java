@@ -2,10 +2,7 @@ package dev.concordat.protocol;
 
 import java.time.Duration;
 
-/**
- * The request header {@value #NAME}, which makes a commit wait briefly for its branches (contract.md 2). It is a header
- * because older versions ignore unknown headers.
- */
+/** The request header {@value #NAME}, which makes a commit wait briefly for its branches (contract.md 2). */
 public final class AwaitHeader {
 
     /** Name of the header. */

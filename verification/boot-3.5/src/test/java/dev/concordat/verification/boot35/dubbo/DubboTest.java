@@ -447,7 +447,7 @@ class DubboTest {
 
         assertThatThrownBy(() -> commit(DEFAULTS, () -> remote.add("ping")))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
-                .hasMessageContainingAll("no-participant", "Add, enable or upgrade", "Adding the interface")
+                .hasMessageContainingAll("no-participant", "Add or enable it", "Adding the interface")
                 .hasMessageNotContaining("header");
         assertAborts("no-participant", DEFAULTS, () -> assertThatThrownBy(() -> remote.add("forwarded"))
                 .hasMessageContaining("forwarded a global"));
