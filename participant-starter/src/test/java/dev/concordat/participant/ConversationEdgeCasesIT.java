@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -215,6 +216,9 @@ class ConversationEdgeCasesIT {
 
     @AfterAll
     void stop() {
+        // A shutdown waits for the outcomes of listeners.
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "abort"));
+
         bank.close();
         coordinator.close();
     }
@@ -579,7 +583,8 @@ class ConversationEdgeCasesIT {
                     HttpRequest.newBuilder(URI.create(other.url("/length")))
                             .header(
                                     "Concordat-Transaction",
-                                    "\"" + transaction + "\";timeout=20000;branch=\"2\";prepare=on-request")
+                                    "\"" + transaction
+                                            + "\";timeout=20000;branch=\"2\";prepare=on-request;rules=single-transaction")
                             .header("Content-Type", "application/octet-stream")
                             .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[500])))
                             .build(),
@@ -626,8 +631,14 @@ class ConversationEdgeCasesIT {
 
         assertThat(first.join().statusCode()).isEqualTo(409);
         assertThat(second.statusCode()).isEqualTo(200);
-        String begunAnew =
-                second.headers().firstValue("Concordat-Branches").orElseThrow().split("\"", 3)[1];
+        String begunAnew = Stream.of(second.headers()
+                        .firstValue("Concordat-Branches")
+                        .orElseThrow()
+                        .split(", "))
+                .filter(item -> item.contains(";instance="))
+                .findFirst()
+                .orElseThrow()
+                .split("\"", 3)[1];
         order("abort", begunAnew);
         assertThat(sessions()).isEmpty();
     }
@@ -654,7 +665,8 @@ class ConversationEdgeCasesIT {
     }
 
     private String header(String branch, Duration left) {
-        return "\"%s\";timeout=%d;branch=\"%s\";prepare=on-request".formatted(transaction, left.toMillis(), branch);
+        return "\"%s\";timeout=%d;branch=\"%s\";prepare=on-request;rules=single-transaction"
+                .formatted(transaction, left.toMillis(), branch);
     }
 
     private String order(String order, String branch) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationIT {
 
+    private static final String MARKER = "\"[\\d.]+\\.00\\w{6}\";participant=\"bank\";vote=prepared, ";
     private static final Duration TIME = Duration.ofSeconds(20);
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -77,6 +79,9 @@ class ConversationIT {
 
     @AfterAll
     void stop() {
+        // A shutdown waits for the outcomes of listeners.
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "abort"));
+
         bank.close();
         coordinator.close();
     }
@@ -100,6 +105,8 @@ class ConversationIT {
 
         assertThat(first.statusCode()).isEqualTo(200);
         assertThat(branches(first)).isEqualTo(held);
+        assertThat(first.headers().firstValue("Concordat-Branches").orElseThrow())
+                .containsPattern(MARKER);
         assertThat(bank.prepared()).isEmpty();
         assertThat(bank.notes()).isEmpty();
         assertThat(sessions()).hasSize(1);
@@ -143,6 +150,7 @@ class ConversationIT {
 
         assertThat(received).isEmpty();
         order("commit");
+        reportCommitted(transaction);
 
         await().untilAsserted(() -> assertThat(received).hasSize(2));
         assertThat(bank.bean(CommitListener.class).requests())
@@ -512,6 +520,7 @@ class ConversationIT {
             newTransaction();
             bank.client().call("/write/early", earlyPrepareHeader("1", TIME));
             orderAt(other, "commit", "1");
+            String early = transaction;
             newTransaction();
             call("/write/held", "1");
             order("prepare");
@@ -519,6 +528,7 @@ class ConversationIT {
 
             orderAt(other, "commit", "1");
 
+            reportCommitted(early, transaction);
             await().atMost(TIME).untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder("early", "held"));
             assertThat(other.bean(CommitListener.class).received()).isEmpty();
         }
@@ -626,11 +636,7 @@ class ConversationIT {
 
         private HttpResponse<String> withHolders(
                 RunningNotes target, String path, String branch, String holders, String more) {
-            return target.client()
-                    .call(
-                            path,
-                            header(branch, TIME) + ";rules=single-transaction;held-by=\"" + holders + "\";serial"
-                                    + more);
+            return target.client().call(path, header(branch, TIME) + ";held-by=\"" + holders + "\";serial" + more);
         }
 
         private HttpResponse<String> at(RunningNotes instance, String path, String branch) {
@@ -648,7 +654,7 @@ class ConversationIT {
     }
 
     @Test
-    void callPreparesOnReturnByDefault() throws Exception {
+    void callWithoutAPrepareModePreparesOnReturn() throws Exception {
         HttpResponse<String> early = bank.client().call("/write/a", earlyPrepareHeader("1", TIME));
 
         assertThat(branches(early)).isEqualTo("\"1\";participant=\"bank\";vote=prepared");
@@ -672,11 +678,22 @@ class ConversationIT {
     }
 
     private String earlyPrepareHeader(String branch, Duration left) {
-        return "\"%s\";timeout=%d;branch=\"%s\"".formatted(transaction, left.toMillis(), branch);
+        return "\"%s\";timeout=%d;branch=\"%s\";rules=single-transaction"
+                .formatted(transaction, left.toMillis(), branch);
     }
 
+    /** Returns the branch list without the markers, whose outcomes the listeners of the calls wait for. */
     private static String branches(HttpResponse<String> response) {
-        return response.headers().firstValue("Concordat-Branches").orElse("absent");
+        return response.headers()
+                .firstValue("Concordat-Branches")
+                .orElse("absent")
+                .replaceAll(MARKER, "");
+    }
+
+    /** Makes the coordinator report these transactions as committed. */
+    private void reportCommitted(String... committed) {
+        coordinator.respondWith(request -> StubCoordinator.answering(
+                request, inquiry -> Stream.of(committed).anyMatch(inquiry::contains) ? "commit" : "pending"));
     }
 
     private String order(String order) {

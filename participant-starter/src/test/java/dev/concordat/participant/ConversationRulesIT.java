@@ -149,6 +149,9 @@ class ConversationRulesIT {
 
     @AfterAll
     void stop() {
+        // A shutdown waits for the outcomes of listeners.
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "abort"));
+
         bank.close();
         coordinator.close();
     }
@@ -191,12 +194,12 @@ class ConversationRulesIT {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void readWithoutALocalTransactionWarnsThatItMissesEarlierWrites(CapturedOutput output) throws Exception {
-        call("/rules/bare/-", "2");
-        call("/write/a", "1");
+    void readOfASagaWithoutALocalTransactionWarnsThatItMissesEarlierWrites(CapturedOutput output) throws Exception {
+        callInSaga("/rules/bare/-", "2");
+        callInSaga("/write/a", "1");
         assertThat(output).doesNotContain("does not see the writes");
 
-        call("/rules/bare/-", "3");
+        callInSaga("/rules/bare/-", "3");
         order(bank, "abort");
 
         assertThat(output).contains("does not see the writes");
@@ -221,7 +224,8 @@ class ConversationRulesIT {
 
         newTransaction();
         call("/write/a", "1");
-        assertThat(call("/rules/serializable/-", "2").body()).isEqualTo("read committed");
+        assertThat(call("/rules/serializable/-", "2").body())
+                .contains("branch-refused", "SERIALIZABLE", "READ_COMMITTED");
         order(bank, "abort");
     }
 
@@ -329,8 +333,13 @@ class ConversationRulesIT {
         return target.client().call(path, header(branch));
     }
 
+    private HttpResponse<String> callInSaga(String path, String branch) {
+        return bank.client().call(path, header(branch).replace(";rules=single-transaction", ""));
+    }
+
     private String header(String branch) {
-        return "\"%s\";timeout=20000;branch=\"%s\";prepare=on-request".formatted(transaction, branch);
+        return "\"%s\";timeout=20000;branch=\"%s\";prepare=on-request;rules=single-transaction"
+                .formatted(transaction, branch);
     }
 
     private String order(RunningNotes target, String order) {

@@ -157,7 +157,9 @@ class EmbeddedApplicationTest {
     void serviceWithoutANameRejectsCallsOfAGlobalTransaction() {
         runner.withPropertyValues(memory("h2")).run(context -> {
             MockHttpServletRequest request = new MockHttpServletRequest("POST", "/notes");
-            request.addHeader("Concordat-Transaction", "\"01HF7YAT000000000000000000\";timeout=1000;branch=\"1\"");
+            request.addHeader(
+                    "Concordat-Transaction",
+                    "\"01HF7YAT000000000000000000\";timeout=1000;branch=\"1\";prepare=on-request;rules=single-transaction");
             MockHttpServletResponse response = new MockHttpServletResponse();
             MockFilterChain chain = new MockFilterChain();
 

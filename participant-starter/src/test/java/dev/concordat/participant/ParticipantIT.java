@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a participant as its callers and coordinators see it, over HTTP and with a real database. */
+/** Tests a participant with early prepare as its callers and coordinators see it, over HTTP and with a real database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ParticipantIT {
 
@@ -50,6 +51,9 @@ class ParticipantIT {
 
     @AfterAll
     void stop() {
+        // A shutdown waits for the outcomes of listeners.
+        coordinator.respondWith(request -> StubCoordinator.answering(request, "abort"));
+
         bank.close();
         ledger.close();
         coordinator.close();
@@ -231,6 +235,7 @@ class ParticipantIT {
 
         order("commit", "1");
         order("abort", "2");
+        decide(inquiry -> inquiry.endsWith("\"1\"") ? "commit" : "abort");
 
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(received).containsExactly("a"));
@@ -243,6 +248,7 @@ class ParticipantIT {
         CountDownLatch slow = new CountDownLatch(1);
         bank.bean(CommitListener.class).waitFor(slow);
         try {
+            decide(inquiry -> "commit");
             for (int i = 1; i <= 6; i++) {
                 call("/write/slow-" + i, Integer.toString(i));
                 assertThat(order("commit", Integer.toString(i))).contains("\"result\":\"done\"");
@@ -296,8 +302,16 @@ class ParticipantIT {
         assertThat(bank.fence()).isEmpty();
     }
 
+    /** Makes the coordinator return these outcomes for the branches of the current transaction. */
+    private void decide(UnaryOperator<String> outcomes) {
+        String decided = transaction;
+        coordinator.respondWith(request -> StubCoordinator.answering(
+                request, inquiry -> inquiry.contains(decided) ? outcomes.apply(inquiry) : "pending"));
+    }
+
     private HttpResponse<String> call(String path, String branch) {
-        return bank.client().call(path, "\"" + transaction + "\";timeout=60000;branch=\"" + branch + "\"");
+        return bank.client()
+                .call(path, "\"" + transaction + "\";timeout=60000;rules=single-transaction;branch=\"" + branch + "\"");
     }
 
     private static String branches(HttpResponse<String> response) {

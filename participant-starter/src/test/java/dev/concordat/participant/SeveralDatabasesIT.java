@@ -13,6 +13,7 @@ import dev.concordat.participant.shop.RunningShop;
 import dev.concordat.participant.shop.Tenants;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -98,10 +99,10 @@ class SeveralDatabasesIT {
         coordinator.reset();
     }
 
-    /** Returns the branch list of a global transaction, as names and votes. */
+    /** Runs the work with early prepare, and returns the names of its branches. */
     private static List<String> inScope(TransactionId transaction, BranchRegistry registry, Runnable work) {
         BranchScope.Binding binding = TestDefaults.scope(
-                        transaction, registry, Duration.ofSeconds(60), System::nanoTime)
+                        transaction, registry, Duration.ofSeconds(60), System::nanoTime, TestRules.EARLY_PREPARE)
                 .bind();
         try {
             work.run();

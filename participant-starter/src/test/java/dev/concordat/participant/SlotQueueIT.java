@@ -86,7 +86,9 @@ class SlotQueueIT {
 
     private CompletableFuture<Integer> write(RunningNotes bank, int number) {
         return bank.client()
-                .callAsync("/write/n" + number, "\"" + transaction(number) + "\";timeout=90000;branch=\"1\"")
+                .callAsync(
+                        "/write/n" + number,
+                        "\"" + transaction(number) + "\";timeout=90000;rules=single-transaction;branch=\"1\"")
                 .thenApply(HttpResponse::statusCode);
     }
 }

@@ -79,13 +79,17 @@ class SlotsIT {
     }
 
     private HttpResponse<String> call(String path) throws Exception {
-        return bank.client().call(path, "\"" + T + "\";timeout=20000;branch=\"1\"");
+        return bank.client().call(path, "\"" + T + "\";timeout=20000;rules=single-transaction;branch=\"1\"");
     }
 
     /** Calls the service in a conversation, which keeps the transaction open between calls. */
     private HttpResponse<String> converse(String path) throws Exception {
         calls++;
-        return bank.client().call(path, "\"" + HELD + "\";timeout=60000;prepare=on-request;branch=\"" + calls + "\"");
+        return bank.client()
+                .call(
+                        path,
+                        "\"" + HELD + "\";timeout=60000;rules=single-transaction;prepare=on-request;branch=\"" + calls
+                                + "\"");
     }
 
     @Test

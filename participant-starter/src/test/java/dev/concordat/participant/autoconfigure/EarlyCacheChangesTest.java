@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -54,12 +55,13 @@ class EarlyCacheChangesTest {
         }
     }
 
-    private static void inGlobalTransaction(Runnable work) {
+    private static void inSaga(Runnable work) {
         BranchScope scope = TestDefaults.scope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
                 Duration.ofSeconds(20),
-                System::nanoTime);
+                System::nanoTime,
+                TestRules.SAGA);
         try (BranchScope.Binding bound = scope.bind()) {
             assertThat(bound).isNotNull();
             work.run();
@@ -67,16 +69,15 @@ class EarlyCacheChangesTest {
     }
 
     @Test
-    void cacheEvictOrPutInAGlobalTransactionIsRejected() {
+    void cacheEvictOrPutInASagaIsRejected() {
         application.withUserConfiguration(Caches.class).run(context -> {
             Accounts accounts = context.getBean(Accounts.class);
             accounts.debit("outside");
-            inGlobalTransaction(() -> accounts.get("1"));
+            inSaga(() -> accounts.get("1"));
 
-            assertThatThrownBy(() -> inGlobalTransaction(() -> accounts.debit("1")))
+            assertThatThrownBy(() -> inSaga(() -> accounts.debit("1")))
                     .hasMessageContainingAll("Accounts.debit", "@TransactionalEventListener");
-            assertThatThrownBy(() -> inGlobalTransaction(() -> accounts.rename("1")))
-                    .hasMessageContaining("Accounts.rename");
+            assertThatThrownBy(() -> inSaga(() -> accounts.rename("1"))).hasMessageContaining("Accounts.rename");
         });
     }
 

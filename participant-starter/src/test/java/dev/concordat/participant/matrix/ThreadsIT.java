@@ -714,7 +714,9 @@ class ThreadsIT {
         void responseWaitsForAsyncWorkAndReportsIt() {
             String branches = RestClient.create(matrix.url("/desk/a"))
                     .post()
-                    .header("Concordat-Transaction", "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\"")
+                    .header(
+                            "Concordat-Transaction",
+                            "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\";prepare=on-request;rules=single-transaction")
                     .retrieve()
                     .toBodilessEntity()
                     .getHeaders()

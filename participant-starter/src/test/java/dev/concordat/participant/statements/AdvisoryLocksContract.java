@@ -3,6 +3,7 @@ package dev.concordat.participant.statements;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.PrepareMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,14 +60,14 @@ abstract class AdvisoryLocksContract {
 
     @Test
     void advisoryLockOfAnEarlyBranchThatGuardsNothingIsFreeForTheNext() throws Exception {
-        service.new Caller(false, PrepareMode.ON_RETURN)
+        service.new Caller(TestRules.EARLY_PREPARE)
                 .call(() -> service.local.executeWithoutResult(status -> service.jdbc.execute(LOCK)));
 
         assertThat(isFree()).isTrue();
     }
 
     private void assertLockedUntilTheDecision(PrepareMode mode, StatementsService.Work work) throws Exception {
-        StatementsService.Caller caller = service.new Caller(true, mode);
+        StatementsService.Caller caller = service.new Caller(TestRules.of(mode));
         caller.call(work);
 
         service.inDoubt().forEach(service.bean(Databases.class).resource()::vote);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.statements.StatementsService.Caller;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.PrepareMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ abstract class AfterRollbackContract {
     @ParameterizedTest
     @EnumSource
     void rowSurvivesAFailedCallButLaterWorkDoesNot(PrepareMode prepare) throws Exception {
-        service.new Caller(prepare == PrepareMode.ON_REQUEST, prepare).call(() -> {
+        service.new Caller(TestRules.of(prepare)).call(() -> {
             assertThatThrownBy(() -> failIn(service.local)).hasMessage("sold out");
             service.local.executeWithoutResult(status -> add(service.jdbc, "later"));
         });
@@ -96,7 +97,7 @@ abstract class AfterRollbackContract {
 
     @Test
     void rowThatCouldWaitForEarlierWorkJoinsWithAWarning(CapturedOutput output) throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         caller.call(() -> add(service.jdbc, "earlier"));
 
         assertThatThrownBy(() -> caller.call(() -> failIn(service.local))).hasMessage("sold out");

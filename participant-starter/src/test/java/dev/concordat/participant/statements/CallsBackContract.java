@@ -11,7 +11,6 @@ import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.statements.StatementsService.Work;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -43,7 +42,7 @@ abstract class CallsBackContract {
 
     CallsBackContract(StatementsService service) {
         this.service = service;
-        this.caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        this.caller = service.new Caller();
         this.factory = service.bean(EntityManagerFactory.class);
         this.entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
     }

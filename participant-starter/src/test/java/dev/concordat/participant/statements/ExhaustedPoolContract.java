@@ -5,8 +5,9 @@ import static dev.concordat.participant.statements.StatementsService.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
@@ -44,8 +45,8 @@ abstract class ExhaustedPoolContract {
                 .isZero();
     }
 
-    private Caller holdAndExhaust(String bean, boolean singleTransaction) throws Exception {
-        Caller caller = service.new Caller(singleTransaction, PrepareMode.ON_REQUEST);
+    private Caller holdAndExhaust(String bean, TransactionRules rules) throws Exception {
+        Caller caller = service.new Caller(rules);
         caller.call(() -> service.local(bean).executeWithoutResult(status -> service.jdbc(bean)
                 .update("insert into item (id, name) values (-1, 'a')")));
         HikariDataSource pool = service.dataSource(bean).unwrap(HikariDataSource.class);
@@ -57,7 +58,7 @@ abstract class ExhaustedPoolContract {
 
     @Test
     void statementsAndBatchesJoin() throws Exception {
-        Caller caller = holdAndExhaust("main", true);
+        Caller caller = holdAndExhaust("main", TestRules.CONVERSATION);
 
         caller.call(() -> {
             jdbc.update("insert into item (name, parent) values (?, ?)", "b", null);
@@ -72,8 +73,8 @@ abstract class ExhaustedPoolContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void localTransactionsJoin(boolean singleTransaction) throws Exception {
-        Caller caller = holdAndExhaust("main", singleTransaction);
+    void localTransactionsJoin(boolean saga) throws Exception {
+        Caller caller = holdAndExhaust("main", saga ? TestRules.SAGA_CONVERSATION : TestRules.CONVERSATION);
         TransactionTemplate reading = service.local("main");
         reading.setReadOnly(true);
 
@@ -90,7 +91,7 @@ abstract class ExhaustedPoolContract {
 
     @Test
     void jpaJoins() throws Exception {
-        Caller caller = holdAndExhaust("main", true);
+        Caller caller = holdAndExhaust("main", TestRules.CONVERSATION);
         EntityManager entities =
                 SharedEntityManagerCreator.createSharedEntityManager(service.bean(EntityManagerFactory.class));
 
@@ -108,7 +109,7 @@ abstract class ExhaustedPoolContract {
     @ParameterizedTest
     @ValueSource(strings = {"main", "manual", "serializable"})
     void connectionHasTheSettingsOfItsPool(String bean) throws Exception {
-        Caller caller = holdAndExhaust(bean, true);
+        Caller caller = holdAndExhaust(bean, TestRules.CONVERSATION);
 
         caller.call(() -> {
             try (Connection connection = service.dataSource(bean).getConnection()) {

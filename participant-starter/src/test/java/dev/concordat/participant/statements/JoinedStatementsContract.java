@@ -11,7 +11,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
@@ -108,12 +108,12 @@ abstract class JoinedStatementsContract {
     }
 
     @Test
-    void globalTransactionSatisfiesMandatoryOnlyWithTheSetting() throws Exception {
+    void globalTransactionSatisfiesMandatoryUnlessItIsASaga() throws Exception {
         StatementsService.Methods methods = service.bean(StatementsService.Methods.class);
         StatementsService.Work work = () -> methods.mandatory(() -> add(jdbc, "a"));
 
         assertThatThrownBy(work::run).isInstanceOf(IllegalTransactionStateException.class);
-        assertThatThrownBy(() -> service.new Caller(false, PrepareMode.ON_REQUEST).call(work))
+        assertThatThrownBy(() -> service.new Caller(TestRules.SAGA_CONVERSATION).call(work))
                 .isInstanceOf(IllegalTransactionStateException.class);
         service.global(() -> {
             work.run();
@@ -189,7 +189,7 @@ abstract class JoinedStatementsContract {
 
     @Test
     void failedCallUndoesAllItsStatements() throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         caller.call(() -> add(jdbc, "kept"));
 
         assertThatThrownBy(() -> caller.call(() -> {
@@ -358,7 +358,7 @@ abstract class JoinedStatementsContract {
 
     @Test
     void updatableResultSetInALaterCallNeedsALocalTransaction() throws Exception {
-        var calls = service.new Caller(true, PrepareMode.ON_REQUEST);
+        var calls = service.new Caller();
         calls.call(() -> add(service.jdbc, "a"));
 
         assertThatThrownBy(() -> calls.call(this::renameThroughResultSet))
@@ -372,7 +372,7 @@ abstract class JoinedStatementsContract {
     @Test
     void updatableResultSetInAFirstCallGetsOnlyTheAdviceThatApplies() {
         add(service.plain("main"), "a");
-        var calls = service.new Caller(true, PrepareMode.ON_REQUEST);
+        var calls = service.new Caller();
 
         assertThatThrownBy(() -> calls.call(this::renameThroughResultSet))
                 .hasMessageContaining("@Transactional")

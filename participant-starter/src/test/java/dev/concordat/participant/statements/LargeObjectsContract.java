@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
 import java.io.ByteArrayInputStream;
 import java.sql.Blob;
 import java.util.List;
@@ -44,7 +43,7 @@ abstract class LargeObjectsContract {
 
     @Test
     void failedCallLeavesNoLargeObject() throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         StatementsService.Work failing = () -> {
             store("undone");
             throw new IllegalStateException("planned");

@@ -8,7 +8,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeLocks;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,7 +40,7 @@ abstract class LateLocksContract {
 
     @Test
     void laterCallThatLocksAndReadsWarnsOnce(CapturedOutput output) throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
 
         for (String item : new String[] {"a", "b", "c"}) {
             call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
@@ -57,7 +57,7 @@ abstract class LateLocksContract {
 
     @Test
     void earlyBranchThatLocksBetweenTwoReadsWarns(CapturedOutput output) throws Exception {
-        call(service.new Caller(false, PrepareMode.ON_RETURN), TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+        call(service.new Caller(TestRules.EARLY_PREPARE), TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
             service.jdbc.execute(READ);
             GlobalTransactionContext.lock("a");
             service.jdbc.execute(READ);
@@ -68,7 +68,7 @@ abstract class LateLocksContract {
 
     @Test
     void lockThatPrecedesTheSnapshotMayBeTakenAgain(CapturedOutput output) throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
 
         for (int i = 0; i < 2; i++) {
             call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
@@ -82,12 +82,12 @@ abstract class LateLocksContract {
 
     @Test
     void remediesAreNotWarnedOf(CapturedOutput output) throws Exception {
-        call(service.new Caller(true, PrepareMode.ON_REQUEST), TransactionDefinition.ISOLATION_READ_COMMITTED, () -> {
+        call(service.new Caller(), TransactionDefinition.ISOLATION_READ_COMMITTED, () -> {
             service.jdbc.execute(READ);
             GlobalTransactionContext.lock("a");
             service.jdbc.execute(READ);
         });
-        call(service.new Caller(true, PrepareMode.ON_REQUEST), TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
+        call(service.new Caller(), TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
             service.jdbc.execute(READ);
             GlobalTransactionContext.lock("a");
             service.jdbc.execute("select name from item where id = 1 for update");
@@ -98,7 +98,7 @@ abstract class LateLocksContract {
 
     @Test
     void laterCallThatTakesASessionLockAndReadsWarns(CapturedOutput output) throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         call(caller, TransactionDefinition.ISOLATION_REPEATABLE_READ, () -> {
             lockSession(1);
             service.jdbc.execute(READ);
@@ -116,7 +116,7 @@ abstract class LateLocksContract {
 
     @Test
     void sessionLockThatIsReleasedBeforeTheCommitWarnsOnce(CapturedOutput output) throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         for (String item : new String[] {"a", "b"}) {
             call(caller, TransactionDefinition.ISOLATION_READ_COMMITTED, () -> {
                 lockSession(3);

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.MySqlServer;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -125,7 +124,7 @@ abstract class ReadIsolationContract {
 
     @Test
     void failedFirstCallThatOnlyReadLeavesNothingHeld() {
-        assertThatThrownBy(() -> service.new Caller(true, PrepareMode.ON_REQUEST).call(() -> {
+        assertThatThrownBy(() -> service.new Caller().call(() -> {
                     readOnly(service.local("repeatable")).executeWithoutResult(status -> balance("repeatable"));
                     throw new IllegalStateException("not found");
                 }))

@@ -16,7 +16,6 @@ import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.statements.StatementsService.Methods;
-import dev.concordat.protocol.PrepareMode;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,7 @@ abstract class RequiresNewContract {
     RequiresNewContract(StatementsService service) {
         this.service = service;
         this.methods = service.bean(Methods.class);
-        this.caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        this.caller = service.new Caller();
     }
 
     @AfterEach

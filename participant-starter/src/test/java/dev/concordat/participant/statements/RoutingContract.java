@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -35,7 +35,7 @@ abstract class RoutingContract {
 
     RoutingContract(StatementsService service) {
         this.service = service;
-        this.caller = service.new Caller(false, PrepareMode.ON_REQUEST);
+        this.caller = service.new Caller();
     }
 
     @AfterEach
@@ -162,7 +162,7 @@ abstract class RoutingContract {
         try (Connection connection = service.dataSource("main").getConnection()) {
             chooseHidden(connection);
             JdbcTemplate pinned = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-            service.new Caller(true, PrepareMode.ON_REQUEST).call(() -> add(pinned, "a"));
+            service.new Caller().call(() -> add(pinned, "a"));
         }
         service.clear();
     }
@@ -220,12 +220,13 @@ abstract class RoutingContract {
     }
 
     @Test
-    void strongerIsolationIsLoggedWithoutTheSetting(CapturedOutput output) throws Exception {
-        caller.call(() -> addInTransaction("main", "main", "a"));
-        caller.call(() -> addInTransaction("main", "main", "b"));
+    void strongerIsolationIsLoggedInASaga(CapturedOutput output) throws Exception {
+        Caller saga = service.new Caller(TestRules.SAGA_CONVERSATION);
+        saga.call(() -> addInTransaction("main", "main", "a"));
+        saga.call(() -> addInTransaction("main", "main", "b"));
         assertThat(output).doesNotContain("weaker isolation level");
 
-        caller.call(() -> logSerializably("c"));
+        saga.call(() -> logSerializably("c"));
 
         assertThat(output).contains("weaker isolation level", "requested=SERIALIZABLE");
     }

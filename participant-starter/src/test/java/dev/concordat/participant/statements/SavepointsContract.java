@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
@@ -72,7 +71,7 @@ abstract class SavepointsContract {
 
     @Test
     void failedCallIsUndoneAfterManyCallsAndLocalTransactions() throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         for (String name : List.of("a", "b", "c", "d")) {
             caller.call(() -> save(name));
         }
@@ -91,7 +90,7 @@ abstract class SavepointsContract {
 
     @Test
     void nestedWorkKeepsTheSavepointOfTheEnclosingWork() throws Exception {
-        service.new Caller(true, PrepareMode.ON_REQUEST).call(() -> {
+        service.new Caller().call(() -> {
             save("a");
             service.local.executeWithoutResult(status -> {
                 for (int i = 0; i < 10; i++) {

@@ -10,6 +10,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.statements.StatementsService.Caller;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.time.Duration;
@@ -66,7 +67,7 @@ abstract class SessionLocksContract {
     @ParameterizedTest
     @CsvSource({"ON_REQUEST, true", "ON_REQUEST, false", "ON_RETURN, true", "ON_RETURN, false"})
     void calleesLockLastsUntilItsCallbackReleasesIt(PrepareMode prepare, boolean commits) throws Exception {
-        Caller caller = service.new Caller(false, prepare);
+        Caller caller = service.new Caller(TestRules.of(prepare));
         caller.call(() -> service.local.executeWithoutResult(status -> lockAndWrite(service.jdbc)));
         service.inDoubt().forEach(service.bean(Databases.class).resource()::vote);
         assertThat(isFree(key)).isFalse();
@@ -87,7 +88,7 @@ abstract class SessionLocksContract {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void lockOutlivesTheVoteOfASessionThatWasChanged(boolean byJdbc) throws Exception {
-        Caller caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         caller.call(() -> service.local.executeWithoutResult(status -> {
             if (byJdbc) {
                 service.jdbc.execute((Connection connection) -> {
@@ -110,7 +111,7 @@ abstract class SessionLocksContract {
 
     @Test
     void laterEarlyBranchReleasesTheLockOfAnEarlierOne() throws Exception {
-        service.new Caller(false, PrepareMode.ON_RETURN).call(() -> {
+        service.new Caller(TestRules.EARLY_PREPARE).call(() -> {
             service.local.executeWithoutResult(status -> lock(service.jdbc, key));
             assertThat(isFree(key)).isFalse();
             try (Connection anotherUser = service.mainPool.getConnection()) {
@@ -124,7 +125,7 @@ abstract class SessionLocksContract {
 
     @Test
     void lockOfARoutingDataSourceEndsWithTheOutcome() throws Exception {
-        Caller caller = service.new Caller(false, PrepareMode.ON_REQUEST);
+        Caller caller = service.new Caller();
         caller.call(
                 () -> service.local("routing").executeWithoutResult(status -> lockAndWrite(service.jdbc("routing"))));
 
@@ -135,7 +136,7 @@ abstract class SessionLocksContract {
 
     @Test
     void lockEndsAfterTheTimeoutIfNoOutcomeArrives() throws Exception {
-        service.new Caller(false, PrepareMode.ON_RETURN, Duration.ofSeconds(1))
+        service.new Caller(TestRules.EARLY_PREPARE, Duration.ofSeconds(1))
                 .call(() -> service.local.executeWithoutResult(status -> lockAndWrite(service.jdbc)));
 
         SOON.until(() -> isFree(key) && borrowedConnections() == 0);

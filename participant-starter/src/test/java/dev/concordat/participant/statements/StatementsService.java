@@ -15,9 +15,9 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
@@ -390,13 +390,17 @@ final class StatementsService implements AutoCloseable {
         private final Duration timeout;
         private int calls;
 
-        Caller(boolean singleTransaction, PrepareMode prepare) {
-            this(singleTransaction, prepare, Duration.ofMinutes(1));
+        Caller() {
+            this(TestRules.CONVERSATION);
         }
 
-        Caller(boolean singleTransaction, PrepareMode prepare, Duration timeout) {
+        Caller(TransactionRules rules) {
+            this(rules, Duration.ofMinutes(1));
+        }
+
+        Caller(TransactionRules rules, Duration timeout) {
             this.timeout = timeout;
-            this.rules = new TransactionRules(singleTransaction, prepare);
+            this.rules = rules;
         }
 
         /** Runs one call, and undoes its work if it throws. */

@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.statements.StatementsService.Caller;
-import dev.concordat.protocol.PrepareMode;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -69,7 +68,7 @@ abstract class TenantsContract {
 
     TenantsContract(StatementsService service) {
         this.service = service;
-        this.caller = service.new Caller(true, PrepareMode.ON_REQUEST);
+        this.caller = service.new Caller();
         this.current = service.postgres
                 ? "coalesce(current_setting('app.tenant', true), '')"
                 : "coalesce(convert(@tenant using utf8mb4), '')";

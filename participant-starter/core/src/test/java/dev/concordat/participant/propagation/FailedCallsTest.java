@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -195,7 +196,7 @@ class FailedCallsTest {
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), toleratesLostCalls),
                 Duration.ofMinutes(5),
                 System::nanoTime,
-                mode,
+                TestRules.of(mode),
                 OwningCluster.STANDARD);
     }
 

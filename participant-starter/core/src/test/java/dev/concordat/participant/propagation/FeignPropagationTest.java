@@ -128,7 +128,7 @@ class FeignPropagationTest {
         assertThat(hop.url()).isEqualTo("http://other/b");
         assertThat(hop.httpMethod()).isEqualTo(Request.HttpMethod.GET);
         assertThat(hop.body()).isNull();
-        assertThat(hop.headers()).containsOnlyKeys("Accept", "Concordat-Read-Only");
+        assertThat(hop.headers()).containsOnlyKeys("Accept", "Concordat-Read-Only", "Cache-Control", "Pragma");
         assertThat(closed).hasValue(1);
         assertThat(last.status()).isEqualTo(200);
     }

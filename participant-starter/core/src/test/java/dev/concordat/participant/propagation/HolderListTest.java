@@ -127,7 +127,7 @@ class HolderListTest {
 
     @ParameterizedTest
     @CsvSource({"false, ON_REQUEST", "true, ON_RETURN"})
-    void onlyConversationsWithTheSettingHaveAList(boolean singleTransaction, PrepareMode prepare) {
+    void sagasAndEarlyPrepareHaveNoList(boolean singleTransaction, PrepareMode prepare) {
         assertThat(nextList(initiator(singleTransaction, prepare))).isNull();
     }
 

@@ -215,7 +215,7 @@ class InnerRequestsTest {
                 .toBodilessEntity()
                 .then(next.exchange(request))));
 
-        assertThat(transaction.committed()).containsExactly("1", "2");
+        assertThat(transaction.committed()).containsExactlyInAnyOrder("1", "2");
     }
 
     /** Makes one call, for which an interceptor sends a request to each target, and returns the last response. */

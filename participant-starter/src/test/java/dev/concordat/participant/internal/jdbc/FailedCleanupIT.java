@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a live connection is discarded if the starter cannot restore its state. */
+/** Tests that a live connection with early prepare is discarded if the starter cannot restore its state. */
 @Tag("long")
 class FailedCleanupIT {
 
@@ -27,7 +28,7 @@ class FailedCleanupIT {
     private final Connection physical = database.connect();
     private final Connection pooled = mock(Connection.class, delegatesTo(new NonClosingConnection(physical)));
     private final Connection connection = fixture.connect(pooled);
-    private final BranchScope.Binding binding = fixture.begin();
+    private final BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
 
     FailedCleanupIT() throws SQLException {}
 

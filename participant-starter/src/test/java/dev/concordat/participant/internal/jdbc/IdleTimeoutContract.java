@@ -8,7 +8,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +77,7 @@ public abstract class IdleTimeoutContract {
                 BranchRegistry.ofCall(key.branch(), JdbcFixture.OWNER.participant()),
                 Duration.ofMinutes(1),
                 () -> 0,
-                PrepareMode.ON_REQUEST,
+                TestRules.CONVERSATION,
                 OwningCluster.STANDARD);
         try (BranchScope.Binding binding = scope.bind()) {
             return new TransactionTemplate(new DataSourceTransactionManager(dataSource())).execute(status -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
@@ -54,7 +55,7 @@ class LockWaitsIT {
                 "select pg_advisory_xact_lock(77)",
             })
     void waitForAnOwnPreparedBranchIsDetectedWithinASecond(String sql) throws Exception {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect()) {
             JdbcFixture.local(connection, local -> {
                 JdbcFixture.execute(local, "select pg_advisory_xact_lock(77)");
@@ -134,7 +135,7 @@ class LockWaitsIT {
 
     @Test
     void rolledBackBranchReportsHiddenRowsOfAnEarlierBranch() throws Exception {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect()) {
             JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('new')"));
             assertThatThrownBy(() -> JdbcFixture.local(connection, local -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
@@ -22,7 +23,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Tests that the caller gets the explanation even though HikariCP closes a connection whose work PostgreSQL cannot
+ * Tests that with early prepare the caller gets the explanation even though HikariCP closes a connection whose work PostgreSQL cannot
  * prepare.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,7 +59,7 @@ class PooledRefusalsIT {
     void springReportsWhyTheBranchCannotBePrepared(String sql, String remedy) {
         JdbcTemplate jdbc = new JdbcTemplate(enlisting);
         TransactionTemplate local = new TransactionTemplate(new JdbcTransactionManager(enlisting));
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try {
             assertThatThrownBy(() -> local.executeWithoutResult(status -> {
                         jdbc.update("insert into note values ('a')");
@@ -75,7 +76,7 @@ class PooledRefusalsIT {
 
     @Test
     void plainJdbcCleanupDoesNotReplaceTheExplanation() throws SQLException {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = enlisting.getConnection()) {
             assertThatThrownBy(() -> {
                         try {

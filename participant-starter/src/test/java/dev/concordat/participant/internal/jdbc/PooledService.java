@@ -6,19 +6,13 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.database.Databases;
-import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.branch.OwningCluster;
-import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
 import java.time.Duration;
@@ -95,45 +89,21 @@ public final class PooledService implements AutoCloseable {
 
     /** Executes {@code sql} through each DataSource in one call of a new global transaction; returns what is prepared. */
     public List<BranchKey> call(String sql, String... dataSources) {
-        BranchKey call = newKey("1");
-        BranchRegistry registry = BranchRegistry.ofCall(call.branch(), JdbcFixture.OWNER.participant());
-        BranchScope.Binding binding = TestDefaults.scope(
-                        call.transaction(), registry, Duration.ofMinutes(1), System::nanoTime)
-                .bind();
-        try {
+        return Callee.prepare(context.getBean(Databases.class).resource(), newKey("1"), () -> {
             for (String name : dataSources) {
-                DataSource source = context.getBean(name, DataSource.class);
-                new TransactionTemplate(new JdbcTransactionManager(source))
-                        .executeWithoutResult(status -> new JdbcTemplate(source).execute(sql));
+                execute(sql, name);
             }
-        } finally {
-            binding.close();
-        }
-        return registry.local().prepared().stream()
-                .map(branch -> new BranchKey(call.transaction(), branch))
-                .toList();
+        });
+    }
+
+    private void execute(String sql, String name) {
+        new TransactionTemplate(new JdbcTransactionManager(dataSource(name)))
+                .executeWithoutResult(status -> new JdbcTemplate(dataSource(name)).execute(sql));
     }
 
     /** Executes {@code sql} in one call of a new global transaction, and returns the branch that stays open until its vote. */
     public BranchKey hold(String sql, String name) {
-        BranchKey call = newKey("1");
-        BranchRegistry registry = BranchRegistry.ofCall(call.branch(), JdbcFixture.OWNER.participant());
-        BranchScope scope = new BranchScope(
-                call.transaction(),
-                registry,
-                Duration.ofMinutes(1),
-                System::nanoTime,
-                PrepareMode.ON_REQUEST,
-                OwningCluster.STANDARD);
-        HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
-        try (BranchScope.Binding binding = scope.bind()) {
-            new TransactionTemplate(new JdbcTransactionManager(dataSource(name)))
-                    .executeWithoutResult(status -> new JdbcTemplate(dataSource(name)).execute(sql));
-            outcome = HeldEnlistment.Outcome.KEPT;
-        } finally {
-            scope.enlistments().endAll(outcome);
-        }
-        return call;
+        return Callee.hold(newKey("1"), () -> execute(sql, name)).get(0);
     }
 
     public int heldTransactions() {

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.branch.ResourceTag;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.resource.ScopeEnlister;
 import dev.concordat.participant.spi.Enlister;
@@ -215,8 +216,9 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private BranchKey prepare(TransactionId id, String workItem, OwningCluster cluster) {
         R resource = instance(enlister);
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("contract"));
+        TransactionRules rules = new TransactionRules(true, PrepareMode.ON_REQUEST);
         try (BranchScope.Binding binding =
-                new BranchScope(id, branches, TIMEOUT, System::nanoTime, PrepareMode.ON_RETURN, cluster).bind()) {
+                new BranchScope(id, branches, TIMEOUT, System::nanoTime, rules, cluster).bind()) {
             work(resource, workItem);
         }
         assertThat(branches.local().prepared())

@@ -96,7 +96,9 @@ class BankApplicationTest {
     void rejectsEntriesThatCannotBePosted(int id, String amount, int status, String slug) {
         var response = client.post()
                 .uri("/accounts/" + id + "/entries")
-                .header(HEADER, "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\"")
+                .header(
+                        HEADER,
+                        "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\";prepare=on-request;rules=single-transaction")
                 .contentType(MediaType.APPLICATION_JSON)
                 .body("{\"amount\":\"" + amount + "\"}")
                 .retrieve()
@@ -134,7 +136,9 @@ class BankApplicationTest {
     void badRequestNamesTheField(String body, String detail) {
         var response = client.post()
                 .uri("/accounts/1/entries")
-                .header(HEADER, "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\"")
+                .header(
+                        HEADER,
+                        "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\";prepare=on-request;rules=single-transaction")
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(body)
                 .retrieve()

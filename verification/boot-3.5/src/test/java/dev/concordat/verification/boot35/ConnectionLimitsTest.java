@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.support.Closing;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
@@ -91,7 +92,7 @@ class ConnectionLimitsTest {
                 BranchRegistry.ofInitiator(new ParticipantName("shop"), false),
                 Duration.ofMinutes(5),
                 System::nanoTime,
-                PrepareMode.ON_RETURN,
+                new TransactionRules(true, PrepareMode.ON_REQUEST),
                 OwningCluster.STANDARD);
     }
 }

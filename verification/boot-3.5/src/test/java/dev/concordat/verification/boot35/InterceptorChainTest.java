@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
@@ -46,7 +47,7 @@ class InterceptorChainTest {
                     registry,
                     Duration.ofMinutes(5),
                     System::nanoTime,
-                    PrepareMode.ON_RETURN,
+                    new TransactionRules(true, PrepareMode.ON_REQUEST),
                     OwningCluster.STANDARD)
             .bind();
     private final BranchPropagationInterceptor propagation =

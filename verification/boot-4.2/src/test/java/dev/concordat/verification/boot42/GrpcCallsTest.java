@@ -15,6 +15,7 @@ import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
@@ -84,7 +85,7 @@ class GrpcCallsTest {
                     registry,
                     Duration.ofMinutes(1),
                     System::nanoTime,
-                    PrepareMode.ON_REQUEST,
+                    new TransactionRules(true, PrepareMode.ON_REQUEST),
                     OwningCluster.STANDARD)
             .bind();
 

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.OkHttpPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
@@ -52,7 +53,7 @@ class OkHttpTest {
             registry,
             Duration.ofMinutes(1),
             System::nanoTime,
-            PrepareMode.ON_RETURN,
+            new TransactionRules(true, PrepareMode.ON_REQUEST),
             OwningCluster.STANDARD);
     private final OkHttpPropagation propagation =
             new OkHttpPropagation(new OutgoingCalls(new PropagationHosts(List.of("127.0.0.1"), List.of())));

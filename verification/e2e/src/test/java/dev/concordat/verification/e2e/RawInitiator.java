@@ -52,7 +52,7 @@ final class RawInitiator {
     }
 
     private JsonClient.Response book(URI bank, String branch, int account, String amount) {
-        String header = "\"%s\";timeout=10000;branch=\"%s\"".formatted(transaction, branch);
+        String header = "\"%s\";timeout=10000;branch=\"%s\";rules=single-transaction".formatted(transaction, branch);
         return sample.http()
                 .post(
                         bank.resolve("/accounts/" + account + "/entries"),

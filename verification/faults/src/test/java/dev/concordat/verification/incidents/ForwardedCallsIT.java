@@ -164,7 +164,9 @@ class ForwardedCallsIT {
                         transaction, LIMIT, new BranchId(String.valueOf(numbers.incrementAndGet())))
                 .withPrepare(PrepareMode.ON_REQUEST);
         HttpRequest request = HttpRequest.newBuilder(URI.create(url(instance) + path))
-                .header(TransactionHeader.NAME, signatures.sign(TransactionHeader.NAME, call.format()))
+                .header(
+                        TransactionHeader.NAME,
+                        signatures.sign(TransactionHeader.NAME, call.format() + ";rules=single-transaction"))
                 .header("Forwarded", "proto=http;host=" + TenantEndpoint.HOST + ";for=" + TenantEndpoint.CLIENT)
                 .header("Content-Type", type)
                 .POST(body)

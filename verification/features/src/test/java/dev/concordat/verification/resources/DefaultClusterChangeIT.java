@@ -8,6 +8,7 @@ import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -98,7 +99,7 @@ class DefaultClusterChangeIT {
                         BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("default-change")),
                         Duration.ofMinutes(10),
                         System::nanoTime,
-                        PrepareMode.ON_RETURN,
+                        new TransactionRules(true, PrepareMode.ON_REQUEST),
                         new OwningCluster("one", true, true))
                 .bind();
         try {

@@ -13,7 +13,6 @@ import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.CoordinatorNode;
@@ -131,7 +130,7 @@ class RestoreProcedureIT {
                         BranchRegistry.ofCall(call, new ParticipantName("restored")),
                         LIMIT,
                         System::nanoTime,
-                        PrepareMode.ON_RETURN,
+                        caller.rules(),
                         OwningCluster.STANDARD)
                 .bind();
         try {

@@ -16,6 +16,7 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -381,7 +382,7 @@ abstract class TccCases {
                         branches,
                         Duration.ofMinutes(5),
                         System::nanoTime,
-                        PrepareMode.ON_RETURN,
+                        new TransactionRules(true, PrepareMode.ON_REQUEST),
                         OwningCluster.STANDARD)
                 .bind();
         try {

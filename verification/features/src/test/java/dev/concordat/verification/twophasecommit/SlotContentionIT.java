@@ -225,7 +225,8 @@ class SlotContentionIT {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         String id = TransactionId.of(System.currentTimeMillis(), random).value();
-        http.withHeaders(Map.of("Concordat-Transaction", "\"" + id + "\";timeout=30000;branch=\"1\""))
+        http.withHeaders(Map.of(
+                        "Concordat-Transaction", "\"" + id + "\";timeout=30000;rules=single-transaction;branch=\"1\""))
                 .send("POST", URI.create(branch.url() + "/sales/vanished-" + books.incrementAndGet()));
     }
 

@@ -258,7 +258,8 @@ class KitIT extends Shop.OnPostgres {
                 .uri("http://127.0.0.1:" + port + "/orders/pen")
                 .header(
                         TransactionHeader.NAME,
-                        "\"" + transaction.id() + "\";timeout=60000;branch=\"9\";prepare=on-request")
+                        "\"" + transaction.id()
+                                + "\";timeout=60000;branch=\"9\";prepare=on-request;rules=single-transaction")
                 .retrieve()
                 .toBodilessEntity();
 

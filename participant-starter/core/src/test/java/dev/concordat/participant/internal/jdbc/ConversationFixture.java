@@ -25,9 +25,9 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -103,7 +103,7 @@ public final class ConversationFixture implements ApplicationConnection {
                 BranchRegistry.ofInitiator(BANK, false),
                 timeLeft,
                 System::nanoTime,
-                PrepareMode.ON_REQUEST,
+                TestRules.CONVERSATION,
                 OwningCluster.STANDARD);
     }
 
@@ -113,12 +113,16 @@ public final class ConversationFixture implements ApplicationConnection {
 
     /** Returns the scope of an incoming call. */
     public static BranchScope call(String branch) {
+        return call(ID, branch, Duration.ofSeconds(20));
+    }
+
+    public static BranchScope call(TransactionId id, String branch, Duration timeLeft) {
         return new BranchScope(
-                ID,
+                id,
                 BranchRegistry.ofCall(new BranchId(branch), BANK),
-                Duration.ofSeconds(20),
+                timeLeft,
                 System::nanoTime,
-                PrepareMode.ON_REQUEST,
+                TestRules.CONVERSATION,
                 OwningCluster.STANDARD);
     }
 

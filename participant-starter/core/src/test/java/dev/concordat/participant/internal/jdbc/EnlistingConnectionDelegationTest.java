@@ -5,7 +5,7 @@ import static dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture.update
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -20,7 +20,7 @@ class EnlistingConnectionDelegationTest {
 
     private static final String PREPARE = "prepare transaction";
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final ScriptedDatabase server = fixture.server;
     private final Connection connection = fixture.connection();
 
@@ -33,6 +33,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void savepointsSchemaAndCatalogAreDelegated() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         server.calls().clear();
         connection.setSchema("tenant");
         connection.setCatalog("catalog");
@@ -53,6 +54,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void abortIsDelegated() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         update(connection, INSERT);
 
         connection.abort(Runnable::run);
@@ -62,6 +64,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void autoCommitEndsTheLocalTransactionAsACommitDoes() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         update(connection, INSERT);
         connection.setAutoCommit(false);
         assertThat(fixture.hasSent(PREPARE)).isFalse();
@@ -73,6 +76,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void workOnSpringsTargetConnectionIsTracked() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         server.returnValue("pg_current_xact_id_if_assigned", "77");
         update(((ConnectionProxy) connection).getTargetConnection(), INSERT);
 
@@ -83,6 +87,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void workOnAPreviouslyUnwrappedConnectionIsABranch() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         connection.setAutoCommit(true);
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         connection.setAutoCommit(false);
@@ -96,6 +101,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void localTransactionMayWriteAfterReadOnlyAutoCommitWork() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         connection.setAutoCommit(true);
         update(connection, "select 1");
 
@@ -106,7 +112,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void heldTransactionUsesOneSessionAndLaterWorkAnother() throws SQLException {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             Connection first = holding.connection();
             update(first, INSERT);
             int held = holding.server.session();
@@ -129,7 +135,7 @@ class EnlistingConnectionDelegationTest {
 
     @Test
     void readOnlyFlagOutlastsAHeldTransaction() throws SQLException {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             Connection first = holding.connection();
             update(first, INSERT);
             first.commit();
@@ -138,13 +144,10 @@ class EnlistingConnectionDelegationTest {
             first.commit();
 
             try (Statement statement = first.createStatement()) {
-                statement.execute("select 2");
+                statement.execute(INSERT);
             }
 
-            assertThat(holding.server.sent())
-                    .endsWith(
-                            "release savepoint concordat_1; savepoint concordat_1; set transaction read only",
-                            "select 2");
+            assertThat(holding.server.sent()).endsWith("savepoint concordat_1; set transaction read only", INSERT);
         }
     }
 }

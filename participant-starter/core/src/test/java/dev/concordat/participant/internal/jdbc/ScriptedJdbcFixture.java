@@ -17,11 +17,12 @@ import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
+import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -59,15 +60,14 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     public final ParticipatingDatabase bank;
     public final EnlistingDataSource dataSource;
     public final BranchEnlistment enlistment;
-    private final PrepareMode mode;
+    private TransactionRules rules = TestRules.CONVERSATION;
     private BranchScope.Binding binding;
 
-    public ScriptedJdbcFixture(PrepareMode mode) throws SQLException {
-        this(mode, TestDefaults.allowedWrites());
+    public ScriptedJdbcFixture() throws SQLException {
+        this(TestDefaults.allowedWrites());
     }
 
-    public ScriptedJdbcFixture(PrepareMode mode, OutsideWrites outside) throws SQLException {
-        this.mode = mode;
+    public ScriptedJdbcFixture(OutsideWrites outside) throws SQLException {
         this.bank = new ParticipatingDatabase(
                 "bank",
                 server,
@@ -99,7 +99,14 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     }
 
     private BranchScope scope(BranchRegistry branches, Duration timeLeft) {
-        return new BranchScope(ID, branches, timeLeft, nanos::get, mode, OwningCluster.STANDARD);
+        return new BranchScope(ID, branches, timeLeft, nanos::get, rules, OwningCluster.STANDARD);
+    }
+
+    /** Replaces the conversation with a transaction that has these rules. Call it before the first statement. */
+    public ScriptedJdbcFixture use(TransactionRules chosen) {
+        rules = chosen;
+        timeLeft(TIME);
+        return this;
     }
 
     /** Sets the remaining time of this thread's global transaction. */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class WatchedBranchTest {
     /** Longer than the time before the watcher checks a statement, plus one tick. */
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final ScriptedDatabase server = fixture.server;
     private Connection connection = fixture.connection();
 
@@ -66,6 +66,7 @@ class WatchedBranchTest {
 
     @Test
     void unwrappedConnectionIsWatchedUntilTheBranchEnds() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         connection.unwrap(BaseConnection.class);
         await().atMost(WAIT_LIMIT).until(() -> fixture.hasSent(CANCEL));
 
@@ -81,6 +82,7 @@ class WatchedBranchTest {
 
     @Test
     void applicationsLockTimeoutIsLeftToTheServer() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         update(connection, "set local lock_timeout = '3s'");
         connection.unwrap(BaseConnection.class);
 
@@ -90,6 +92,7 @@ class WatchedBranchTest {
 
     @Test
     void sessionsInitialLockTimeoutIsLeftToTheServer() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         server.returnRows(
                 "pg_database d",
                 "server,oid,name,session_user_name,role_name,superuser,lock_timeout,standby,backend,started",

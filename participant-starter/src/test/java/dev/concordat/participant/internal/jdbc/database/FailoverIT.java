@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
@@ -114,8 +115,9 @@ class FailoverIT {
     void aPrepareThatTheStandbyLacksIsNoYesVote() {
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_terminate_backend");
-            assertThatThrownBy(() ->
-                            fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("lost answer"))))
+            assertThatThrownBy(() -> fixture.inBranch(
+                            TestRules.EARLY_PREPARE,
+                            connection -> JdbcFixture.execute(connection, insert("lost answer"))))
                     .isInstanceOf(SQLException.class);
             interrupted.join();
 
@@ -134,8 +136,8 @@ class FailoverIT {
     void aPrepareWhoseWaitWasCanceledIsNoYesVote() {
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
-            assertThatThrownBy(
-                            () -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("canceled"))))
+            assertThatThrownBy(() -> fixture.inBranch(
+                            TestRules.EARLY_PREPARE, connection -> JdbcFixture.execute(connection, insert("canceled"))))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("synchronous standby");
             interrupted.join();
@@ -241,7 +243,7 @@ class FailoverIT {
     }
 
     private void run(Connection connection, String sql) throws SQLException {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try {
             JdbcFixture.local(connection, local -> JdbcFixture.execute(local, sql));
         } finally {

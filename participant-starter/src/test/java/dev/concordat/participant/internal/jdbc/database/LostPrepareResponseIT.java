@@ -16,6 +16,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
@@ -96,7 +97,8 @@ class LostPrepareResponseIT {
                 },
                 enlistment);
         TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[10]);
-        BranchScope.Binding binding = TestDefaults.scope(id, registry, Duration.ofSeconds(30), System::nanoTime)
+        BranchScope.Binding binding = TestDefaults.scope(
+                        id, registry, Duration.ofSeconds(30), System::nanoTime, TestRules.EARLY_PREPARE)
                 .bind();
         try (Connection connection = enlisting.getConnection()) {
             connection.setAutoCommit(false);

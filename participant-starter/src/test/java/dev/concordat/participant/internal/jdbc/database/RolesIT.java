@@ -8,6 +8,8 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.testapp.RefusedVoteException;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
@@ -89,7 +91,7 @@ class RolesIT {
 
     @Test
     void sessionRoleIsResetForPrepareAndKeptAfterwards() throws Exception {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect()) {
             JdbcFixture.local(connection, local -> {
                 JdbcFixture.execute(local, "set role tenant");
@@ -109,7 +111,7 @@ class RolesIT {
     @Test
     void sessionAuthorizationIsResetBeforePrepare() throws Exception {
         JdbcFixture superuser = new JdbcFixture(admin);
-        BranchScope.Binding binding = superuser.begin();
+        BranchScope.Binding binding = superuser.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = superuser.connect()) {
             JdbcFixture.local(connection, local -> {
                 JdbcFixture.execute(local, "set session authorization tenant");
@@ -160,7 +162,7 @@ class RolesIT {
 
     @Test
     void tombstoneAppliesUnderAnySearchPath() throws Exception {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         fixture.resource().rollback(fixture.key("1"));
         try (Connection connection = fixture.connect()) {
             assertThatThrownBy(() -> JdbcFixture.local(connection, local -> {
@@ -191,12 +193,7 @@ class RolesIT {
     @Test
     void branchOfAnotherRoleIsReportedAsNeitherLostNorDone() throws Exception {
         JdbcFixture rotated = new JdbcFixture(as("rotated", "r"));
-        BranchScope.Binding binding = rotated.begin();
-        try (Connection connection = rotated.connect()) {
-            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')"));
-        } finally {
-            binding.close();
-        }
+        rotated.inBranch(connection -> JdbcFixture.execute(connection, "insert into note values ('x')"));
         for (Order order : new Order[] {Order.COMMIT, Order.ABORT}) {
             assertThat(ResourceRouter.forSingleResource(fixture.resource()).execute(order, rotated.key("1")))
                     .satisfies(response -> {
@@ -214,12 +211,7 @@ class RolesIT {
     @Test
     void branchIsFinishedOnceTheRoleIsGranted() throws Exception {
         JdbcFixture rotated = new JdbcFixture(as("rotated", "r"));
-        BranchScope.Binding binding = rotated.begin();
-        try (Connection connection = rotated.connect()) {
-            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')"));
-        } finally {
-            binding.close();
-        }
+        rotated.inBranch(connection -> JdbcFixture.execute(connection, "insert into note values ('x')"));
         try (Connection connection = admin.connect()) {
             JdbcFixture.execute(connection, "grant rotated to concordat");
             assertThat(fixture.resource().commit(rotated.key("1")).result()).isEqualTo(CommitResult.DONE);
@@ -240,7 +232,7 @@ class RolesIT {
             JdbcFixture rotated = new JdbcFixture(as("rotated", "r"));
             assertThatThrownBy(() -> rotated.inBranch(
                             connection -> JdbcFixture.execute(connection, "insert into own values (1)")))
-                    .isInstanceOf(BranchRefusedException.class)
+                    .isInstanceOf(RefusedVoteException.class)
                     .hasMessageContaining("GRANT SELECT, INSERT ON concordat_fence");
         } finally {
             try (Connection connection = admin.connect()) {

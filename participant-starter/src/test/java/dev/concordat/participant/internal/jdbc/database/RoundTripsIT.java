@@ -8,8 +8,8 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -53,7 +53,7 @@ class RoundTripsIT {
         write("warm");
         fixture.resource().commit(fixture.key("1"));
         read();
-        inBranch(another, connection -> JdbcFixture.execute(connection, "select text from note"));
+        inEarlyBranch(another, connection -> JdbcFixture.execute(connection, "select text from note"));
     }
 
     @AfterAll
@@ -65,7 +65,7 @@ class RoundTripsIT {
     }
 
     private void write(String text) throws SQLException {
-        inBranch(connection -> {
+        inEarlyBranch(connection -> {
             try (PreparedStatement insert = connection.prepareStatement("insert into note values (?)")) {
                 insert.setString(1, text);
                 insert.executeUpdate();
@@ -74,15 +74,15 @@ class RoundTripsIT {
     }
 
     private void read() throws SQLException {
-        inBranch(connection -> JdbcFixture.execute(connection, "select text from note"));
+        inEarlyBranch(connection -> JdbcFixture.execute(connection, "select text from note"));
     }
 
-    private void inBranch(JdbcFixture.Work work) throws SQLException {
-        inBranch(pooled, work);
+    private void inEarlyBranch(JdbcFixture.Work work) throws SQLException {
+        inEarlyBranch(pooled, work);
     }
 
-    private void inBranch(Connection physical, JdbcFixture.Work work) throws SQLException {
-        BranchScope.Binding binding = fixture.begin();
+    private void inEarlyBranch(Connection physical, JdbcFixture.Work work) throws SQLException {
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect(new NonClosingConnection(physical))) {
             JdbcFixture.local(connection, work);
             connection.setAutoCommit(true);
@@ -143,7 +143,7 @@ class RoundTripsIT {
 
     @Test
     void conversationOutsideAPlainPoolReadsTheSchemaInEachCall() throws Exception {
-        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        BranchScope scope = fixture.newScope(TestRules.CONVERSATION);
         BranchScope.Binding binding = scope.bind();
         try {
             // BEGIN; the schema, with the name and idle timeout of the session; the insert.
@@ -200,7 +200,7 @@ class RoundTripsIT {
                         + " 'insert into note values (gen_random_uuid()::text)'");
         for (int roundTrips : new int[] {4, 3}) {
             wire.reset();
-            inBranch(connection -> JdbcFixture.execute(connection, "select scribble()"));
+            inEarlyBranch(connection -> JdbcFixture.execute(connection, "select scribble()"));
 
             assertThat(wire.roundTrips()).as("round trips: %s", wire.texts()).isEqualTo(roundTrips);
             assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);

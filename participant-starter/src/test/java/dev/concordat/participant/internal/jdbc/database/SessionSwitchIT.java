@@ -7,6 +7,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.SwitchingConnection;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
-/** Tests a driver wrapper that changes the physical connection during one checkout. */
+/** Tests a driver wrapper that changes the physical connection during one checkout, with early prepare. */
 @Tag("long")
 class SessionSwitchIT {
 
@@ -31,7 +32,7 @@ class SessionSwitchIT {
     private final Connection reader = database.connect();
     private final SwitchingConnection wrapper = new SwitchingConnection(writer, reader);
     private final Connection connection = fixture.connect(wrapper.connection());
-    private final BranchScope.Binding binding = fixture.begin();
+    private final BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
 
     SessionSwitchIT() throws SQLException {}
 

@@ -9,6 +9,8 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.testapp.RefusedVoteException;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
@@ -83,7 +85,7 @@ class StatementsIT {
     void outsideOfALocalTransactionNothingIsWritten(String sql) throws Exception {
         try (Connection listening = database.connect()) {
             JdbcFixture.execute(listening, "listen channel");
-            BranchScope.Binding binding = fixture.begin();
+            BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
             try (Connection connection = fixture.connect()) {
                 assertThatThrownBy(() -> JdbcFixture.execute(connection, sql))
                         .isInstanceOf(BranchRefusedException.class)
@@ -101,7 +103,7 @@ class StatementsIT {
     @Test
     void readsAreAllowedOutsideALocalTransaction() throws Exception {
         fixture.execute("insert into note values ('x')");
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect();
                 PreparedStatement statement = connection.prepareStatement("select text from note");
                 ResultSet rows = statement.executeQuery()) {
@@ -115,7 +117,7 @@ class StatementsIT {
     @Test
     void serverRejectsOtherWritesOutsideALocalTransaction() throws Exception {
         fixture.execute("insert into note values ('old')");
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect()) {
             try (Statement batch = connection.createStatement()) {
                 batch.addBatch("insert into note values ('batch')");
@@ -153,10 +155,10 @@ class StatementsIT {
     }
 
     @Test
-    void statementCreatedBeforeTheGlobalTransactionCannotWrite() throws Exception {
+    void statementCreatedBeforeTheGlobalTransactionCannotWriteWithEarlyPrepare() throws Exception {
         try (Connection connection = fixture.connect();
                 PreparedStatement early = connection.prepareStatement("insert into note values ('x')")) {
-            BranchScope.Binding binding = fixture.begin();
+            BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
             try {
                 assertThatThrownBy(early::executeUpdate).isInstanceOf(BranchRefusedException.class);
             } finally {
@@ -168,9 +170,22 @@ class StatementsIT {
     }
 
     @Test
+    void statementCreatedBeforeTheConversationJoinsIt() throws Exception {
+        try (Connection connection = fixture.connect();
+                PreparedStatement early = connection.prepareStatement("insert into note values ('x')");
+                BranchScope.Binding binding = fixture.begin()) {
+            assertThat(early.executeUpdate()).isOne();
+            JdbcFixture.vote();
+        }
+
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.prepared()).hasSize(1);
+    }
+
+    @Test
     void readOnlyModeDoesNotLeakIntoThePool() throws Exception {
         try (Connection driver = database.connect()) {
-            BranchScope.Binding binding = fixture.begin();
+            BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
             Connection connection = fixture.connect(new NonClosingConnection(driver));
             try {
                 JdbcFixture.execute(connection, "select 1");
@@ -187,7 +202,7 @@ class StatementsIT {
 
     @Test
     void afterReadingOutsideALocalTransactionMayWriteOnTheSameConnection() throws Exception {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect()) {
             JdbcFixture.execute(connection, "select 1");
             JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')"));
@@ -232,7 +247,7 @@ class StatementsIT {
 
     @Test
     void branchEndedOnTheDriverConnectionForcesAnAbort() throws Exception {
-        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+        assertThatThrownBy(() -> fixture.inBranch(TestRules.EARLY_PREPARE, connection -> {
                     JdbcFixture.execute(connection, "insert into note values ('x')");
                     connection.unwrap(org.postgresql.core.BaseConnection.class).commit();
                 }))
@@ -243,13 +258,13 @@ class StatementsIT {
 
     @Test
     void detectsANewTransactionOnTheDriversConnection() throws Exception {
-        fixture.inBranch(connection -> {
+        fixture.inBranch(TestRules.EARLY_PREPARE, connection -> {
             JdbcFixture.execute(
                     connection.unwrap(org.postgresql.core.BaseConnection.class), "insert into note values ('a')");
         });
         assertThat(fixture.prepared()).hasSize(1);
 
-        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+        assertThatThrownBy(() -> fixture.inBranch(TestRules.EARLY_PREPARE, connection -> {
                     Connection driver = connection.unwrap(org.postgresql.core.BaseConnection.class);
                     JdbcFixture.execute(driver, "insert into note values ('b')");
                     driver.commit();
@@ -263,7 +278,7 @@ class StatementsIT {
     void rejectsAFunctionThatWritesLargeObjectsOutsideALocalTransaction() throws Exception {
         fixture.execute(
                 "create function stores() returns void language plpgsql as $$begin execute 'select lo_' || 'creat(-1)'; end$$");
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         try (Connection connection = fixture.connect()) {
 
             assertThatThrownBy(() -> JdbcFixture.execute(connection, "select stores()"))
@@ -282,7 +297,7 @@ class StatementsIT {
 
     @Test
     void branchEndedDuringAStatementIsDetectedImmediately() throws Exception {
-        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+        assertThatThrownBy(() -> fixture.inBranch(TestRules.EARLY_PREPARE, connection -> {
                     JdbcFixture.execute(connection, "insert into note values ('x')");
                     // Dynamic SQL run through the driver itself, which no statement text reveals.
                     try (PreparedStatement hidden = connection.prepareStatement("select 1")) {
@@ -311,6 +326,28 @@ class StatementsIT {
         try (Connection listening = database.connect()) {
             JdbcFixture.execute(listening, "listen channel");
             assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, sql)))
+                    .isInstanceOf(RefusedVoteException.class)
+                    .hasMessageContaining("NOTIFY")
+                    .hasMessageContaining("@TransactionalEventListener");
+            assertThat(listening.unwrap(PGConnection.class).getNotifications()).isNullOrEmpty();
+        }
+        assertThat(fixture.prepared()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select pg_notify('channel', 'x')",
+                "notify channel, 'x'",
+                "NOTIFY channel",
+                "select passes_on('x')",
+                "listen channel",
+            })
+    void aTransactionThatOnlyNotifiesIsNotTakenForReadingWithEarlyPrepare(String sql) throws Exception {
+        try (Connection listening = database.connect()) {
+            JdbcFixture.execute(listening, "listen channel");
+            assertThatThrownBy(() -> fixture.inBranch(
+                            TestRules.EARLY_PREPARE, connection -> JdbcFixture.execute(connection, sql)))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("NOTIFY")
                     .hasMessageContaining("@TransactionalEventListener");
@@ -337,7 +374,7 @@ class StatementsIT {
 
     @Test
     void copyOnTheDriverConnectionIsPrepared() throws Exception {
-        fixture.inBranch(connection -> copyIn(connection, "x"));
+        fixture.inBranch(TestRules.EARLY_PREPARE, connection -> copyIn(connection, "x"));
         assertThat(fixture.prepared()).hasSize(1);
         assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);
         assertThat(fixture.notes()).containsExactly("x");
@@ -403,6 +440,26 @@ class StatementsIT {
                     JdbcFixture.execute(connection, cells[0]);
                     JdbcFixture.execute(connection, "insert into note values ('x')");
                 }))
+                .isInstanceOf(RefusedVoteException.class)
+                .hasMessageContaining("branch 1 cannot be prepared")
+                .hasMessageContaining(cells[1]);
+        assertThat(fixture.notes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "create temporary table gone (text text)|temporary table",
+                "declare held cursor with hold for select 1|WITH HOLD",
+                "select pg_export_snapshot()|snapshot",
+                "select pg_advisory_lock(1), pg_advisory_xact_lock(1)|advisory lock",
+            })
+    void unpreparableWorkIsExplainedWithEarlyPrepare(String row) throws Exception {
+        String[] cells = row.split("\\|", -1);
+        assertThatThrownBy(() -> fixture.inBranch(TestRules.EARLY_PREPARE, connection -> {
+                    JdbcFixture.execute(connection, cells[0]);
+                    JdbcFixture.execute(connection, "insert into note values ('x')");
+                }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("branch 1 cannot be prepared")
                 .hasMessageContaining(cells[1]);
@@ -428,7 +485,7 @@ class StatementsIT {
 
             assertThatThrownBy(() -> own.inBranch(connection ->
                             JdbcFixture.execute(connection, "insert into note select count(*) from remote")))
-                    .isInstanceOf(BranchRefusedException.class)
+                    .isInstanceOf(RefusedVoteException.class)
                     .hasMessageContaining("read or written a postgres_fdw foreign table");
             assertThat(own.notes()).isEmpty();
             assertThat(own.prepared()).isEmpty();
@@ -437,7 +494,7 @@ class StatementsIT {
 
     @Test
     void workAfterItsAbortIsRejectedWithTheReason() throws Exception {
-        BranchScope.Binding binding = fixture.begin();
+        BranchScope.Binding binding = fixture.begin(TestRules.EARLY_PREPARE);
         fixture.resource().rollback(fixture.key("1"));
         try (Connection connection = fixture.connect()) {
             assertThatThrownBy(() -> JdbcFixture.local(

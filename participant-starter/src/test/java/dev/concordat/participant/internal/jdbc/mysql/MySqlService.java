@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
+import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
@@ -92,6 +94,11 @@ final class MySqlService implements AutoCloseable {
 
     Databases databases() {
         return context.getBean(Databases.class);
+    }
+
+    /** Runs a call of a new conversation, requests the votes, and returns the branches that are prepared. */
+    List<BranchKey> call(Runnable work) {
+        return Callee.prepare(databases().resource(), PooledService.newKey("1"), work);
     }
 
     void send(Order order, List<BranchKey> branches) {

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.adapter.flyway.FlywayLocationPostProcessor;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.Letter;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
@@ -88,10 +90,6 @@ class MySqlServiceIT {
         return plain(database).query("select text from " + table + " order by 1", (row, number) -> row.getString(1));
     }
 
-    private static List<BranchKey> call(Runnable work) {
-        return XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, work);
-    }
-
     @Test
     void oneTransactionSpansPostgresAndBothDriversByJdbcJpaAndMyBatis(CapturedOutput output) throws Exception {
         Database postgres = PostgresServer.shared().createDatabase();
@@ -118,9 +116,9 @@ class MySqlServiceIT {
                 inNotes.executeWithoutResult(status -> mapper.write(text));
             };
 
-            service.send(Order.ABORT, call(() -> work.accept("aborted")));
-            kept = call(() -> work.accept("kept"));
-            assertThatThrownBy(() -> call(() -> mapper.write("auto-commit")))
+            service.send(Order.ABORT, service.call(() -> work.accept("aborted")));
+            kept = service.call(() -> work.accept("kept"));
+            assertThatThrownBy(() -> Callee.prepareEarly(newKey("1"), () -> mapper.write("auto-commit")))
                     .hasStackTraceContaining("put @Transactional on the method");
             jpa.destroy();
         }
@@ -144,7 +142,7 @@ class MySqlServiceIT {
         JdbcTemplate admin = plain(server.admin());
         admin.execute("set global log_output = 'TABLE', general_log = on");
         try (MySqlService service = new MySqlService(coordinator, Map.of("db", database))) {
-            service.send(Order.COMMIT, call(() -> service.execute("db", "insert into note values ('a')")));
+            service.send(Order.COMMIT, service.call(() -> service.execute("db", "insert into note values ('a')")));
         } finally {
             admin.execute("set global general_log = off, log_output = default");
         }
@@ -176,9 +174,9 @@ class MySqlServiceIT {
                     DataFieldMaxValueIncrementer bean = service.asBean(DataFieldMaxValueIncrementer.class, incrementer);
                     List<Integer> numbers = new ArrayList<>();
 
-                    XaFixture.call(
+                    Callee.call(
                             newKey("1"),
-                            mode,
+                            TestRules.of(mode),
                             () -> local.executeWithoutResult(status -> {
                                 numbers.add(bean.nextIntValue());
                                 new JdbcTemplate(dataSource).update("insert into note values ('aborted')");
@@ -228,7 +226,7 @@ class MySqlServiceIT {
                 "concordat.participant.initialize-schema=never")) {
             plain(database).execute(NOTE);
 
-            service.send(Order.COMMIT, call(() -> service.execute("orders", "insert into note values ('a')")));
+            service.send(Order.COMMIT, service.call(() -> service.execute("orders", "insert into note values ('a')")));
 
             assertThat(plain(database).queryForList("select kind from concordat_fence", String.class))
                     .containsExactly("work");

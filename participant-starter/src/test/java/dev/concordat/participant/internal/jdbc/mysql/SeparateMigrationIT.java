@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.spring.health.ParticipantHealth;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.PostgresServer;
@@ -72,7 +72,7 @@ class SeparateMigrationIT {
             assertThat(job(database).migrate().migrationsExecuted).isOne();
 
             await().ignoreExceptions().until(() -> fence(database).isEmpty());
-            service.send(Order.COMMIT, write(service, PrepareMode.ON_RETURN));
+            service.send(Order.COMMIT, write(service));
             assertThat(fence(database)).containsExactly("work");
             assertThat(health(service)).isTrue();
         }
@@ -87,7 +87,7 @@ class SeparateMigrationIT {
                 new MySqlService(coordinator, Map.of("orders", orders, "unused", unused), NO_POLL)) {
             job(orders).migrate();
 
-            service.send(Order.COMMIT, write(service, PrepareMode.ON_RETURN));
+            service.send(Order.COMMIT, write(service));
             assertThat(job(unused).migrate().migrationsExecuted).isOne();
             service.send(Order.ABORT, List.of(newKey("2")));
 
@@ -105,16 +105,13 @@ class SeparateMigrationIT {
             job(database).clean();
             job(database).migrate();
 
-            assertThatThrownBy(() -> write(service, PrepareMode.ON_RETURN))
+            assertThatThrownBy(() -> Callee.prepareEarly(newKey("1"), () -> insert(service)))
                     .hasMessageContainingAll("concordat_fence does not exist", "restart this service");
-            if (product == Product.MYSQL) {
-                assertThatThrownBy(() -> write(service, PrepareMode.ON_REQUEST))
-                        .hasStackTraceContaining("restart this service");
-            }
+            assertThatThrownBy(() -> write(service)).hasStackTraceContaining("restart this service");
             assertThat(health(service)).isFalse();
         }
         try (MySqlService service = new MySqlService(coordinator, Map.of("orders", database))) {
-            service.send(Order.COMMIT, write(service, PrepareMode.ON_RETURN));
+            service.send(Order.COMMIT, write(service));
             assertThat(fence(database)).containsExactly("work");
         }
     }
@@ -127,8 +124,12 @@ class SeparateMigrationIT {
                 .load();
     }
 
-    private static List<BranchKey> write(MySqlService service, PrepareMode mode) {
-        return XaFixture.call(newKey("1"), mode, () -> service.execute("orders", "insert into note values ('a')"));
+    private static List<BranchKey> write(MySqlService service) {
+        return service.call(() -> insert(service));
+    }
+
+    private static void insert(MySqlService service) {
+        service.execute("orders", "insert into note values ('a')");
     }
 
     private static List<String> fence(Database database) {

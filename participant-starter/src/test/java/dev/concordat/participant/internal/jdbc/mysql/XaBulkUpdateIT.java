@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.mysql.XaTemporaryTablesIT.Truck;
 import dev.concordat.participant.internal.jdbc.mysql.XaTemporaryTablesIT.Vehicle;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.MySqlServer;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Map;
@@ -57,9 +57,8 @@ class XaBulkUpdateIT {
 
     private static BranchKey execute(EntityManagerFactory factory, String hql) {
         BranchKey key = newKey("1");
-        XaFixture.call(
+        Callee.prepareEarly(
                 key,
-                PrepareMode.ON_RETURN,
                 () -> factory.runInTransaction(
                         entities -> entities.createQuery(hql).executeUpdate()));
         return key;

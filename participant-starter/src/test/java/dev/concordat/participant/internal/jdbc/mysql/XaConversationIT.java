@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
@@ -62,10 +62,8 @@ class XaConversationIT {
     }
 
     private void call(String branch, Runnable work) {
-        XaFixture.call(
-                key.withBranch(new BranchId(branch)),
-                PrepareMode.ON_REQUEST,
-                () -> fixture.local.executeWithoutResult(status -> work.run()));
+        Callee.hold(
+                key.withBranch(new BranchId(branch)), () -> fixture.local.executeWithoutResult(status -> work.run()));
     }
 
     @Test
@@ -136,9 +134,8 @@ class XaConversationIT {
     }
 
     private static void hold(XaFixture service, BranchKey branch) {
-        XaFixture.call(
+        Callee.hold(
                 branch,
-                PrepareMode.ON_REQUEST,
                 () -> service.local.executeWithoutResult(
                         status -> service.write(branch.transaction() + "/" + branch.branch())));
     }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
@@ -15,7 +16,6 @@ import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.IOException;
@@ -178,8 +178,7 @@ class XaCrashIT {
 
     private BranchKey prepareOn(Connection physical, String text) {
         DataSource single = new EnlistingDataSource(new SingleConnectionDataSource(physical, true), fixture.enlistment);
-        return XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> new TransactionTemplate(
-                                new DataSourceTransactionManager(single))
+        return Callee.prepareEarly(newKey("1"), () -> new TransactionTemplate(new DataSourceTransactionManager(single))
                         .executeWithoutResult(
                                 status -> new JdbcTemplate(single).update("insert into note (text) values (?)", text)))
                 .get(0);

@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
@@ -218,10 +217,8 @@ class XaFailoverIT {
 
         try (MySqlService reader = new MySqlService(coordinator, Map.of("orders", servers.onReplica(database)))) {
             assertThat(reader.databases().resource().commit(lost).result()).isEqualTo(CommitResult.RETRY);
-            assertThatThrownBy(() -> XaFixture.call(
-                            newKey("1"),
-                            PrepareMode.ON_RETURN,
-                            () -> reader.execute("orders", "insert into note (text) values ('a')")))
+            assertThatThrownBy(
+                            () -> reader.call(() -> reader.execute("orders", "insert into note (text) values ('a')")))
                     .hasMessageContaining("standby");
         }
         assertThat(output).contains(WARNING, "_timeout is 1 ms");

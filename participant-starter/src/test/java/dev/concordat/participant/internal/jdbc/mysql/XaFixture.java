@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
@@ -14,18 +15,13 @@ import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
-import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.branch.OwningCluster;
-import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
-import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -108,26 +104,19 @@ final class XaFixture implements AutoCloseable {
         return pool;
     }
 
-    /** Runs a call of the key's transaction under the key's branch id, and returns the branches that it prepared. */
-    static List<BranchKey> call(BranchKey key, PrepareMode mode, Runnable work) {
-        BranchRegistry registry = BranchRegistry.ofCall(key.branch(), OWNER.participant());
-        BranchScope scope = new BranchScope(
-                key.transaction(), registry, Duration.ofMinutes(1), System::nanoTime, mode, OwningCluster.STANDARD);
-        BranchScope.Binding binding = scope.bind();
-        HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
-        try {
-            work.run();
-            outcome = HeldEnlistment.Outcome.KEPT;
-        } finally {
-            binding.close();
-            scope.enlistments().endAll(outcome);
-        }
-        return registry.local().prepared().stream().map(key::withBranch).toList();
+    /** Runs a call of a conversation, requests the votes, and returns the branches that are prepared. */
+    List<BranchKey> call(BranchKey key, Runnable work) {
+        return Callee.prepare(resource, key, work);
     }
 
-    /** Runs a call with one local transaction. */
+    /** Runs a call with one local transaction up to its vote. */
     List<BranchKey> branch(BranchKey key, Runnable work) {
-        return call(key, PrepareMode.ON_RETURN, () -> local.executeWithoutResult(status -> work.run()));
+        return call(key, () -> local.executeWithoutResult(status -> work.run()));
+    }
+
+    /** Runs a call with one local transaction and early prepare. */
+    List<BranchKey> earlyBranch(BranchKey key, Runnable work) {
+        return Callee.prepareEarly(key, () -> local.executeWithoutResult(status -> work.run()));
     }
 
     /** Prepares a branch of a new transaction that inserts this note. */

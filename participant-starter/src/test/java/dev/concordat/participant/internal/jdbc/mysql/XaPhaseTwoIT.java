@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -19,7 +20,6 @@ import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.XaNames;
 import dev.concordat.verification.support.MySqlDriver;
@@ -179,7 +179,7 @@ class XaPhaseTwoIT {
 
     @Test
     void lateBranchMeetsItsTombstoneAndPreparesNothing() {
-        assertThatThrownBy(() -> fixture.branch(key, () -> {
+        assertThatThrownBy(() -> fixture.earlyBranch(key, () -> {
                     fixture.write("late");
                     assertThat(CompletableFuture.supplyAsync(() -> fixture.send(Order.ABORT, key))
                                     .join())
@@ -194,9 +194,9 @@ class XaPhaseTwoIT {
 
     @Test
     void duplicateOfAPreparedBranchIsRefusedAndLeavesItPrepared() {
-        fixture.branch(key, () -> fixture.write("first"));
+        fixture.earlyBranch(key, () -> fixture.write("first"));
 
-        assertThatThrownBy(() -> fixture.branch(key, () -> fixture.write("second")))
+        assertThatThrownBy(() -> fixture.earlyBranch(key, () -> fixture.write("second")))
                 .hasMessageContaining("another execution");
 
         assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
@@ -207,8 +207,8 @@ class XaPhaseTwoIT {
     void branchIdsAreCaseSensitive() {
         BranchKey upper = key.withBranch(new BranchId("A1"));
         BranchKey lower = key.withBranch(new BranchId("a1"));
-        fixture.branch(upper, () -> fixture.write("kept"));
-        fixture.branch(lower, () -> fixture.write("dropped"));
+        fixture.earlyBranch(upper, () -> fixture.write("kept"));
+        fixture.earlyBranch(lower, () -> fixture.write("dropped"));
 
         assertThat(fixture.send(Order.ABORT, lower)).isEqualTo(AbortResult.DONE);
         assertThat(fixture.send(Order.COMMIT, upper)).isEqualTo(CommitResult.DONE);
@@ -305,10 +305,9 @@ class XaPhaseTwoIT {
                 }
             };
             int local = trips.during(() -> transaction.accept("local"));
-            XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> transaction.accept("first"));
+            Callee.prepareEarly(newKey("1"), () -> transaction.accept("first"));
 
-            int branch =
-                    trips.during(() -> XaFixture.call(key, PrepareMode.ON_RETURN, () -> transaction.accept("second")));
+            int branch = trips.during(() -> Callee.prepareEarly(key, () -> transaction.accept("second")));
 
             assertThat(branch - (local - 1)).isEqualTo(MySqlServer.shared().isMariaDb() ? 2 : 4);
             assertThat(fixture.inDoubt()).hasSize(2);

@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.testapp.RefusedVoteException;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
@@ -88,8 +89,8 @@ class XaProceduresIT {
                 .toList();
     }
 
-    private List<BranchKey> call(BranchKey key, PrepareMode mode, MySqlDriver driver, String sql) {
-        return XaFixture.call(key, mode, () -> service.execute(driver.name(), sql));
+    private List<BranchKey> call(MySqlDriver driver, String sql) {
+        return service.call(() -> service.execute(driver.name(), sql));
     }
 
     @ParameterizedTest
@@ -104,8 +105,8 @@ class XaProceduresIT {
                 () -> jdbc.batchUpdate("call books('secret')", "insert into note values ('next')"));
 
         for (Runnable work : calls) {
-            assertThatThrownBy(() -> XaFixture.call(
-                            newKey("1"), PrepareMode.ON_RETURN, () -> local.executeWithoutResult(status -> work.run())))
+            assertThatThrownBy(() ->
+                            Callee.prepareEarly(newKey("1"), () -> local.executeWithoutResult(status -> work.run())))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContainingAll("ROLLBACK TO SAVEPOINT", "Procedures called: books")
                     .hasMessageNotContaining("secret");
@@ -119,8 +120,8 @@ class XaProceduresIT {
     @EnumSource(MySqlDriver.class)
     void conversationIsRefusedAfterAnIgnoredRollbackInAnyCall(MySqlDriver driver) {
         BranchKey key = newKey("1");
-        call(key, PrepareMode.ON_REQUEST, driver, "call books('a')");
-        call(key.withBranch(new BranchId("2")), PrepareMode.ON_REQUEST, driver, "call tries('b')");
+        Callee.hold(key, () -> service.execute(driver.name(), "call books('a')"));
+        Callee.hold(key.withBranch(new BranchId("2")), () -> service.execute(driver.name(), "call tries('b')"));
         BranchKey held = service.databases().all().stream()
                 .flatMap(database -> database.resource().held().awaitingVote().stream())
                 .map(PreparedBranch::branch)
@@ -139,8 +140,8 @@ class XaProceduresIT {
     void procedureWithASavepointCommitsDespiteEarlierRollbacksOfItsSession(MySqlDriver driver) {
         service.execute(driver.name(), "rollback");
 
-        service.send(Order.COMMIT, call(newKey("1"), PrepareMode.ON_RETURN, driver, "call tries('kept')"));
-        service.send(Order.COMMIT, call(newKey("1"), PrepareMode.ON_RETURN, driver, "call tries('undone')"));
+        service.send(Order.COMMIT, call(driver, "call tries('kept')"));
+        service.send(Order.COMMIT, call(driver, "call tries('undone')"));
 
         assertThat(notes()).containsExactlyInAnyOrder("kept", "taken");
     }
@@ -154,18 +155,19 @@ class XaProceduresIT {
             })
     void procedureTakesTheResultOfTheStatementBeforeIt(String before, String function) {
         try (XaFixture fixture = new XaFixture(createDatabase())) {
+            Runnable work = () -> {
+                fixture.jdbc.execute("delete from note");
+                fixture.jdbc.execute(before);
+                fixture.jdbc.execute("call counts(" + function + ")");
+            };
             // The first branch makes the second read the counter at its start.
-            for (int round = 0; round < 2; round++) {
-                BranchKey key = newKey("1");
-                fixture.branch(key, () -> {
-                    fixture.jdbc.execute("delete from note");
-                    fixture.jdbc.execute(before);
-                    fixture.jdbc.execute("call counts(" + function + ")");
-                });
-                fixture.send(Order.COMMIT, key);
+            assertThatThrownBy(() -> fixture.branch(newKey("1"), work))
+                    .isInstanceOf(RefusedVoteException.class)
+                    .hasMessageContaining("Try again");
 
-                assertThat(fixture.notes()).contains("count 2");
-            }
+            fixture.send(Order.COMMIT, fixture.branch(newKey("1"), work).get(0));
+
+            assertThat(fixture.notes()).contains("count 2");
         }
     }
 
@@ -175,10 +177,8 @@ class XaProceduresIT {
         JdbcTemplate jdbc = new JdbcTemplate(service.dataSource(driver.name()));
         TransactionTemplate local =
                 new TransactionTemplate(new JdbcTransactionManager(service.dataSource(driver.name())));
-        Function<String, List<BranchKey>> branch = procedure -> XaFixture.call(
-                newKey("1"),
-                PrepareMode.ON_RETURN,
-                () -> local.executeWithoutResult(status -> {
+        Function<String, List<BranchKey>> branch =
+                procedure -> service.call(() -> local.executeWithoutResult(status -> {
                     jdbc.update("insert into note values ('a')");
                     jdbc.execute("call " + procedure + "(row_count())");
                 }));

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.Order;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
@@ -67,9 +69,9 @@ class XaReconnectIT {
     @ParameterizedTest
     @EnumSource(PrepareMode.class)
     void replayAtAStatementRefusesTheBranch(PrepareMode mode) {
-        assertThatThrownBy(() -> XaFixture.call(
+        assertThatThrownBy(() -> Callee.call(
                         newKey("1"),
-                        mode,
+                        TestRules.of(mode),
                         () -> fixture.local.executeWithoutResult(status -> {
                             writeAndLoseTheSession();
                             fixture.write("after");
@@ -111,7 +113,7 @@ class XaReconnectIT {
 
     @Test
     void abortedConnectionDoesNotReconnect() {
-        XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> assertThatCode(() -> {
+        Callee.prepareEarly(newKey("1"), () -> assertThatCode(() -> {
                     try (Connection connection = fixture.dataSource.getConnection()) {
                         connection.setAutoCommit(false);
                         JdbcFixture.execute(connection, "insert into note (text) values ('before')");

@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
-import dev.concordat.participant.internal.transaction.context.TransactionRules;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
@@ -86,7 +86,7 @@ class XaSessionProfileIT {
                 BranchRegistry.ofCall(new BranchId(branch), XaFixture.OWNER.participant()),
                 Duration.ofMinutes(1),
                 System::nanoTime,
-                new TransactionRules(true, PrepareMode.ON_REQUEST),
+                TestRules.CONVERSATION,
                 OwningCluster.STANDARD);
         HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
         try (BranchScope.Binding binding = scope.bind()) {
@@ -198,7 +198,7 @@ class XaSessionProfileIT {
         };
         BranchKey second = key.withBranch(new BranchId("2"));
 
-        XaFixture.call(second, PrepareMode.ON_REQUEST, () -> fixture.jdbc.execute(work));
+        Callee.hold(second, () -> fixture.jdbc.execute(work));
 
         commit(2);
         assertThat(tenantNotes()).containsExactly("b");

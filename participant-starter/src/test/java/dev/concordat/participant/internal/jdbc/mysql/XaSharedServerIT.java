@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import static dev.concordat.participant.internal.jdbc.PooledService.newKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +10,6 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.internal.XaName;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalMySql;
@@ -193,8 +191,8 @@ class XaSharedServerIT {
 
     private XaUser starter() {
         return id -> {
-            BranchKey key = XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> service.execute("db", insert(id)))
-                    .get(0);
+            BranchKey key =
+                    service.call(() -> service.execute("db", insert(id))).get(0);
             return () -> ResourceRouter.forSingleResource(service.databases().resource())
                             .execute(Order.COMMIT, key)
                             .result()

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
@@ -75,8 +75,8 @@ class XaStatementsIT {
         FIXTURES.clear();
     }
 
-    private void outsideLocalTransaction(Runnable work) {
-        XaFixture.call(key, PrepareMode.ON_RETURN, work);
+    private void withEarlyPrepare(Runnable work) {
+        Callee.prepareEarly(key, work);
     }
 
     private void assertNothingHappenedAndThePoolWorks() {
@@ -102,7 +102,7 @@ class XaStatementsIT {
     void autoCommitWriteIsRejected(String sql) {
         createRoutines();
 
-        assertThatThrownBy(() -> outsideLocalTransaction(() -> fixture.jdbc.execute(sql)))
+        assertThatThrownBy(() -> withEarlyPrepare(() -> fixture.jdbc.execute(sql)))
                 .isInstanceOf(BranchRefusedException.class);
 
         assertNothingHappenedAndThePoolWorks();
@@ -141,7 +141,7 @@ class XaStatementsIT {
         fixture.plain.execute("create function if not exists unlocks() returns int deterministic"
                 + " begin set session transaction read write; return 1; end");
 
-        assertThatThrownBy(() -> outsideLocalTransaction(() -> {
+        assertThatThrownBy(() -> withEarlyPrepare(() -> {
                     fixture.jdbc.execute((ConnectionCallback<Boolean>) connection -> {
                         JdbcFixture.execute(connection, sql);
                         JdbcFixture.execute(connection, "insert into note (text) values ('next')");
@@ -166,7 +166,7 @@ class XaStatementsIT {
 
             assertThatThrownBy(() -> session.branch(key, () -> session.jdbc.execute(sql)))
                     .hasMessageContaining("SET AUTOCOMMIT");
-            assertThatThrownBy(() -> outsideLocalTransaction(() -> {
+            assertThatThrownBy(() -> withEarlyPrepare(() -> {
                         assertThatThrownBy(() -> session.jdbc.execute("select missing"))
                                 .isInstanceOf(BadSqlGrammarException.class);
                         session.jdbc.execute(sql);
@@ -196,7 +196,7 @@ class XaStatementsIT {
                 + " signal sqlstate '45000' set message_text = 'out of stock'");
         fixture.plain.execute("create or replace view positive as select * from note where n >= 0 with check option");
 
-        List<BranchKey> prepared = XaFixture.call(key, PrepareMode.ON_RETURN, () -> {
+        List<BranchKey> prepared = fixture.call(key, () -> {
             fixture.local.executeWithoutResult(status -> {
                 Throwable rejection = catchThrowable(() -> fixture.jdbc.update(sql));
                 assertThat(rejection).message().containsAnyOf("out of stock", "CHECK OPTION");
@@ -240,10 +240,8 @@ class XaStatementsIT {
     void writeOfAFunctionIsPreparedAlsoIfTheConnectionIsJustClosed() {
         createRoutines();
 
-        List<BranchKey> prepared = XaFixture.call(
-                key,
-                PrepareMode.ON_RETURN,
-                () -> onConnection(connection -> JdbcFixture.execute(connection, "select writes()")));
+        List<BranchKey> prepared = Callee.prepareEarly(
+                key, () -> onConnection(connection -> JdbcFixture.execute(connection, "select writes()")));
 
         assertThat(fixture.notes()).isEmpty();
         assertThat(fixture.send(Order.COMMIT, prepared.get(0))).isEqualTo(CommitResult.DONE);
@@ -266,9 +264,8 @@ class XaStatementsIT {
                 new TransactionTemplate(Objects.requireNonNull(fixture.local.getTransactionManager()));
         reading.setReadOnly(true);
 
-        outsideLocalTransaction(
-                () -> reading.executeWithoutResult(status -> fixture.jdbc.queryForList("select * from note")));
-        assertThatThrownBy(() -> outsideLocalTransaction(
+        withEarlyPrepare(() -> reading.executeWithoutResult(status -> fixture.jdbc.queryForList("select * from note")));
+        assertThatThrownBy(() -> withEarlyPrepare(
                         () -> reading.executeWithoutResult(status -> fixture.jdbc.queryForList("select writes()"))))
                 .hasMessageContaining("READ ONLY");
 
@@ -328,11 +325,12 @@ class XaStatementsIT {
             own.plain.execute("create table journal (text varchar(64)) engine = MyISAM");
             own.plain.execute("create procedure logs() insert into journal values ('p')");
 
-            assertThatThrownBy(() -> own.branch(key, () -> own.jdbc.update("insert into `journal` values ('a')")))
+            assertThatThrownBy(
+                            () -> own.branch(newKey("1"), () -> own.jdbc.update("insert into `journal` values ('a')")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContainingAll("journal", "MyISAM", "ENGINE=InnoDB");
             assertThat(own.plain.queryForList("select * from journal")).isEmpty();
-            assertThatThrownBy(() -> own.branch(key, () -> own.jdbc.execute("call logs()")))
+            assertThatThrownBy(() -> own.branch(newKey("1"), () -> own.jdbc.execute("call logs()")))
                     .hasMessageContaining("non-transactional");
             assertThat(own.inDoubt()).isEmpty();
 
@@ -343,9 +341,9 @@ class XaStatementsIT {
 
     @Test
     void lockWaitIsBoundedOnlyInBranchesAndNamesAPreparedSibling() {
-        fixture.branch(key, () -> fixture.write("a"));
+        fixture.earlyBranch(key, () -> fixture.write("a"));
 
-        assertThatThrownBy(() -> fixture.branch(key.withBranch(new BranchId("2")), () -> fixture.write("a")))
+        assertThatThrownBy(() -> fixture.earlyBranch(key.withBranch(new BranchId("2")), () -> fixture.write("a")))
                 .isInstanceOf(PessimisticLockingFailureException.class)
                 .hasMessageContainingAll("concordat.participant.lock-timeout", "Branch 1 of the same transaction");
 
@@ -357,10 +355,31 @@ class XaStatementsIT {
     }
 
     @Test
-    void branchBeginsBeforeASavepointOrACatalogQueryAndAfterSetTransaction() {
-        XaFixture.call(
+    void branchBeginsBeforeASavepointOrACatalogQuery() {
+        fixture.call(
                         key,
-                        PrepareMode.ON_RETURN,
+                        () -> onConnection(connection -> {
+                            connection
+                                    .getMetaData()
+                                    .getColumns(null, null, "note", null)
+                                    .close();
+                            JdbcFixture.execute(connection, "insert into note (text) values ('a')");
+                            connection.commit();
+                            Savepoint first = connection.setSavepoint();
+                            JdbcFixture.execute(connection, "insert into note (text) values ('undone')");
+                            connection.rollback(first);
+                            JdbcFixture.execute(connection, "insert into note (text) values ('b')");
+                            connection.commit();
+                        }))
+                .forEach(prepared -> fixture.send(Order.COMMIT, prepared));
+
+        assertThat(fixture.notes()).containsExactly("a", "b");
+    }
+
+    @Test
+    void earlyBranchBeginsBeforeASavepointOrACatalogQueryAndAfterSetTransaction() {
+        Callee.prepareEarly(
+                        key,
                         () -> onConnection(connection -> {
                             JdbcFixture.execute(connection, "set transaction isolation level read committed");
                             connection

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
@@ -154,9 +153,8 @@ class XaTemporaryTablesIT {
             factory.runInTransaction(entities -> entities.persist(new Truck()));
             for (Order order : List.of(Order.COMMIT, Order.ABORT, Order.COMMIT)) {
                 BranchKey key = newKey("1");
-                XaFixture.call(
+                fixture.call(
                         key,
-                        PrepareMode.ON_RETURN,
                         () -> factory.runInTransaction(entities -> entities.createQuery(
                                         "update Truck set price = price + 10, axles = axles + 1")
                                 .executeUpdate()));

@@ -8,7 +8,7 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.HeldEnlistment;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -57,7 +57,7 @@ class HeldStartIT {
 
     /** Runs a local transaction as the first work of a new conversation. */
     private void hold(Connection physical, JdbcFixture.Work work) throws SQLException {
-        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        BranchScope scope = fixture.newScope(TestRules.CONVERSATION);
         try (BranchScope.Binding binding = scope.bind();
                 Connection connection = fixture.connect(new NonClosingConnection(physical))) {
             JdbcFixture.local(connection, work);
@@ -196,7 +196,7 @@ class HeldStartIT {
     @Test
     void laterUnitsOfWorkKeepTheirSavepointsWhenTheDriverCleansUpItsOwn() throws SQLException {
         String url = database.url() + (database.url().contains("?") ? "&" : "?");
-        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        BranchScope scope = fixture.newScope(TestRules.CONVERSATION);
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(url + "autosave=always&cleanupSavepoints=true");
             pool.setUsername(database.user());
@@ -221,13 +221,14 @@ class HeldStartIT {
     /** A pool without auto-commit rolls back only after statements that it has seen. */
     @Test
     void refusedWorkLeavesNoTransactionOpen() throws SQLException {
-        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+        BranchScope scope = fixture.newScope(TestRules.CONVERSATION);
         scope.branches().seal();
         try (Connection physical = database.connect()) {
             physical.setAutoCommit(false);
             try (BranchScope.Binding binding = scope.bind();
                     Connection connection = fixture.connect(new NonClosingConnection(physical))) {
-                assertThatThrownBy(connection::createStatement).hasMessageContaining("already ended");
+                assertThatThrownBy(() -> JdbcFixture.execute(connection, "insert into note values ('a')"))
+                        .hasMessageContaining("already ended");
             }
 
             assertThat(fixture.query("select query from pg_stat_activity where datname = current_database()"))
@@ -242,7 +243,7 @@ class HeldStartIT {
         try (Connection first = database.connect();
                 Connection second = database.connect()) {
             for (int round = 0; round < 10; round++) {
-                BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
+                BranchScope scope = fixture.newScope(TestRules.CONVERSATION);
                 CyclicBarrier start = new CyclicBarrier(2);
                 FutureTask<Boolean> other = new FutureTask<>(() -> insert(scope, second, start));
                 new Thread(other).start();

@@ -1,11 +1,14 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.transaction.branch.Gid;
+import dev.concordat.participant.testapp.RefusedVoteException;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
@@ -60,9 +63,24 @@ class PrepareWaitsIT {
             other.setAutoCommit(false);
             JdbcFixture.execute(other, "delete from note");
 
+            assertThatThrownBy(() -> fixture.inBranch(
+                            connection -> JdbcFixture.execute(connection, "insert into line values ('row')")))
+                    .isInstanceOf(RefusedVoteException.class)
+                    .hasMessageContaining("lock");
+        }
+        assertThat(fixture.prepared()).isEmpty();
+    }
+
+    @Test
+    void lockWaitOfADeferredConstraintIsLimitedWithEarlyPrepare() throws Exception {
+        try (Connection other = database.connect()) {
+            other.setAutoCommit(false);
+            JdbcFixture.execute(other, "delete from note");
+
             SQLException thrown = catchThrowableOfType(
                     SQLException.class,
                     () -> fixture.inBranch(
+                            TestRules.EARLY_PREPARE,
                             connection -> JdbcFixture.execute(connection, "insert into line values ('row')")));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);
@@ -79,7 +97,7 @@ class PrepareWaitsIT {
             long before = System.nanoTime();
             SQLException thrown = catchThrowableOfType(
                     SQLException.class,
-                    () -> fixture.inBranch(connection -> {
+                    () -> fixture.inBranch(TestRules.EARLY_PREPARE, connection -> {
                         JdbcFixture.execute(connection, "set local lock_timeout = '1500ms'");
                         JdbcFixture.execute(connection, "insert into line values ('row')");
                     }));

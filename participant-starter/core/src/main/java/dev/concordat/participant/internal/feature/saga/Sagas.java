@@ -84,7 +84,7 @@ public final class Sagas implements TransactionFeature {
                         scope.branches(),
                         scope.timeout(),
                         System::nanoTime,
-                        scope.prepareMode(),
+                        scope.rules(),
                         clusters.defaultOwner())
                 : scope;
     }
@@ -128,7 +128,7 @@ public final class Sagas implements TransactionFeature {
                         claim.prefix(), claim.earlier().held(), participant, options.tolerateLostCalls()),
                 Duration.between(Instant.now(), claim.deadline()),
                 System::nanoTime,
-                request.prepareMode(),
+                request.rules(),
                 claim.cluster());
         return initiate(scope, claim);
     }

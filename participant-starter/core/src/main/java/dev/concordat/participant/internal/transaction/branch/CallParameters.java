@@ -25,8 +25,6 @@ public record CallParameters(
         TransactionOrigin origin,
         @Nullable HeartbeatTerms heartbeat) {
 
-    public static final CallParameters NONE = new CallParameters(false, null, null, null);
-
     /** The response header with which a callee confirms the rules that it has applied. */
     public static final String RULES_HEADER = "Concordat-Rules";
 

@@ -58,17 +58,6 @@ public final class BranchScope {
     private volatile boolean hasRead;
     private volatile @Nullable SnapshotHeader snapshot;
 
-    /** Creates the scope of a transaction without {@code concordat.single-transaction}. */
-    public BranchScope(
-            TransactionId transaction,
-            BranchRegistry registry,
-            Duration timeLeft,
-            LongSupplier nanos,
-            PrepareMode prepareMode,
-            OwningCluster cluster) {
-        this(transaction, registry, timeLeft, nanos, new TransactionRules(false, prepareMode), cluster);
-    }
-
     /** Creates the scope of a transaction that the given cluster decides. */
     public BranchScope(
             TransactionId transaction,

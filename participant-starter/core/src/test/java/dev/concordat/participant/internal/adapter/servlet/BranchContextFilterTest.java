@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
@@ -32,7 +34,7 @@ class BranchContextFilterTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
     private static final TransactionHeader HEADER =
-            new TransactionHeader(ID, Duration.ofSeconds(20), new BranchId("1"));
+            new TransactionHeader(ID, Duration.ofSeconds(20), new BranchId("1")).withPrepare(PrepareMode.ON_REQUEST);
 
     private final MockHttpServletRequest request = new MockHttpServletRequest("POST", "/work");
     private final MockHttpServletResponse response = new MockHttpServletResponse();
@@ -43,7 +45,7 @@ class BranchContextFilterTest {
     }
 
     private void serve(TransactionHeader header, FilterChain chain) throws Exception {
-        request.addHeader(TransactionHeader.NAME, header.format());
+        request.addHeader(TransactionHeader.NAME, TestRules.PARAMETERS.format(header));
         filter(true).doFilter(request, response, chain);
     }
 
@@ -190,7 +192,7 @@ class BranchContextFilterTest {
 
     @Test
     void handlerDoesNotRunIfNoBranchIsAdmitted() throws Exception {
-        request.addHeader(TransactionHeader.NAME, HEADER.format());
+        request.addHeader(TransactionHeader.NAME, TestRules.PARAMETERS.format(HEADER));
         MockFilterChain chain = new MockFilterChain();
 
         filter(false).doFilter(request, response, chain);

@@ -35,7 +35,9 @@ class BranchesResponseTest {
     private final MockHttpServletResponse response = new MockHttpServletResponse();
 
     BranchesResponseTest() {
-        request.addHeader(TransactionHeader.NAME, "\"01ARYZ6S41ZZZZZZZZZZZZZZZZ\";timeout=29950;branch=\"1\"");
+        request.addHeader(
+                TransactionHeader.NAME,
+                "\"01ARYZ6S41ZZZZZZZZZZZZZZZZ\";timeout=29950;branch=\"1\";prepare=on-request;rules=single-transaction");
         request.setAsyncSupported(true);
     }
 

@@ -13,10 +13,10 @@ import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
-import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -99,7 +99,7 @@ class ForwardedRequestTest {
             }
         };
         return new RequestForwarder("i-8", holderLocator, Signatures.NONE, null)
-                .forwardOrReject(request, response, header, CallParameters.NONE, ResponseGate.OPEN);
+                .forwardOrReject(request, response, header, TestRules.PARAMETERS, ResponseGate.OPEN);
     }
 
     private String receivedFor(MockHttpServletRequest request) throws IOException {
@@ -221,7 +221,7 @@ class ForwardedRequestTest {
             received.clear();
 
             assertThat(forwarder.forwardOrReject(
-                            request(), new MockHttpServletResponse(), HEADER, CallParameters.NONE, ResponseGate.OPEN))
+                            request(), new MockHttpServletResponse(), HEADER, TestRules.PARAMETERS, ResponseGate.OPEN))
                     .isTrue();
 
             assertThat(received).singleElement().asString().startsWith("/" + instance + "/write/b ");

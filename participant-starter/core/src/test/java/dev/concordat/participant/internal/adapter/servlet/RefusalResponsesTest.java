@@ -48,7 +48,9 @@ class RefusalResponsesTest {
     }
 
     private void inTransaction() {
-        request.addHeader(TransactionHeader.NAME, "\"" + ID + "\";timeout=1000;branch=\"1\"");
+        request.addHeader(
+                TransactionHeader.NAME,
+                "\"" + ID + "\";timeout=1000;branch=\"1\";prepare=on-request;rules=single-transaction");
     }
 
     private void filter(Exception thrown) throws Exception {
@@ -184,7 +186,9 @@ class RefusalResponsesTest {
         assertThat(response.getStatus()).isEqualTo(200);
 
         MockHttpServletRequest inside = new MockHttpServletRequest("POST", "/work");
-        inside.addHeader(TransactionHeader.NAME, "\"" + ID + "\";timeout=1000;branch=\"1\"");
+        inside.addHeader(
+                TransactionHeader.NAME,
+                "\"" + ID + "\";timeout=1000;branch=\"1\";prepare=on-request;rules=single-transaction");
         MockFilterChain refused = new MockFilterChain();
         none.doFilter(inside, response, refused);
 

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
 import dev.concordat.participant.internal.transaction.incoming.ResponseGate;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
@@ -42,7 +43,7 @@ class RequestForwarderTest {
 
     private final MockHttpServletRequest request = new MockHttpServletRequest("POST", "/write/b");
     private final MockHttpServletResponse response = new MockHttpServletResponse();
-    private CallParameters parameters = CallParameters.NONE;
+    private CallParameters parameters = TestRules.PARAMETERS;
     private boolean holderIsAlive = true;
     private int queries;
 
@@ -151,7 +152,7 @@ class RequestForwarderTest {
         TransactionHeader plain = HEADER.withPrepare(PrepareMode.ON_RETURN);
 
         assertThat(new RequestForwarder("i-8", heldAt(null), Signatures.NONE, null)
-                        .forwardOrReject(request, response, plain, CallParameters.NONE, ResponseGate.OPEN))
+                        .forwardOrReject(request, response, plain, TestRules.PARAMETERS, ResponseGate.OPEN))
                 .isFalse();
     }
 

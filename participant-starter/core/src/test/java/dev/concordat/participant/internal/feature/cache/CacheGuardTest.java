@@ -9,10 +9,10 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.RegisteredThreadLocals;
 import dev.concordat.participant.internal.transaction.context.ScopeCallbacks;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,15 +139,15 @@ class CacheGuardTest {
         }
     }
 
-    private BranchScope scope(boolean singleTransaction, PrepareMode prepare) {
+    private BranchScope scope(TransactionRules rules) {
         BranchScope scope = new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(new ParticipantName("shop"), false),
                 Duration.ofMinutes(1),
                 nanos::get,
-                new TransactionRules(singleTransaction, prepare),
+                rules,
                 OwningCluster.STANDARD);
-        if (singleTransaction) {
+        if (rules.evictsCachesAfterOutcome()) {
             scope.extend(new ScopeCallbacks(scope, RegisteredThreadLocals.NONE));
         }
         return scope;
@@ -174,7 +174,7 @@ class CacheGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "sync", "future", "result"})
     void storesNothingOnceACalleeHoldsABranch(String kind) {
-        BranchScope scope = scope(false, PrepareMode.ON_RETURN);
+        BranchScope scope = scope(TestRules.EARLY_PREPARE);
 
         runIn(scope, () -> {
             assertThat(read(kind, () -> callAHolder(scope))).isEqualTo("undecided");
@@ -187,7 +187,7 @@ class CacheGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "sync", "future", "result"})
     void conversationStoresBeforeItsFirstWriteAndGetsHitsAfterIt(String kind) {
-        BranchScope scope = scope(true, PrepareMode.ON_REQUEST);
+        BranchScope scope = scope(TestRules.CONVERSATION);
 
         runIn(scope, () -> {
             read(kind, () -> "committed");
@@ -198,7 +198,7 @@ class CacheGuardTest {
 
     @Test
     void conversationStoresNothingAfterAFailedCall() {
-        BranchScope scope = scope(false, PrepareMode.ON_REQUEST);
+        BranchScope scope = scope(TestRules.CONVERSATION);
         scope.branches().calls().recordErrorResponse(scope.branches().calls().open(), new BranchesHeader(List.of()));
 
         runIn(scope, () -> read("plain", () -> "not found"));
@@ -208,7 +208,7 @@ class CacheGuardTest {
 
     @Test
     void operationKeepsItsConditions() {
-        runIn(scope(true, PrepareMode.ON_REQUEST), () -> read("plain", () -> "skipped"));
+        runIn(scope(TestRules.CONVERSATION), () -> read("plain", () -> "skipped"));
 
         assertThat(cache.get(KEY)).isNull();
     }
@@ -216,7 +216,7 @@ class CacheGuardTest {
     @ParameterizedTest
     @CsvSource({"evict,plain", "clear,sync", "put,future", "remove,result", "replace,result"})
     void changeEvictsImmediatelyAndAfterTheOutcome(String change, String read) {
-        BranchScope scope = scope(true, PrepareMode.ON_REQUEST);
+        BranchScope scope = scope(TestRules.CONVERSATION);
         cache.put(KEY, "old");
 
         TransactionSynchronizationManager.initSynchronization();
@@ -238,7 +238,7 @@ class CacheGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"evict", "clear", "put", "remove"})
     void entryOfACallThatNeverFinishesIsCachedAgainAfterTheTimeout(String change) {
-        runIn(scope(true, PrepareMode.ON_REQUEST), () -> change(change));
+        runIn(scope(TestRules.CONVERSATION), () -> change(change));
 
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
 
@@ -250,7 +250,7 @@ class CacheGuardTest {
 
     @Test
     void entryOfAFinishedCallMissesUntilItsOutcomeEvenAfterTheTimeout() {
-        BranchScope scope = scope(true, PrepareMode.ON_REQUEST);
+        BranchScope scope = scope(TestRules.CONVERSATION);
         runIn(scope, () -> change("evict"));
         scope.branches().seal();
         cache.put(KEY, "old");
@@ -262,7 +262,7 @@ class CacheGuardTest {
 
     @Test
     void keyThatIsChangedAfterItsEvictionLeavesNothingBehind() {
-        BranchScope scope = scope(true, PrepareMode.ON_REQUEST);
+        BranchScope scope = scope(TestRules.CONVERSATION);
         List<String> key = new ArrayList<>(List.of(KEY));
         runIn(scope, () -> values.evict(key));
         key.clear();
@@ -278,8 +278,8 @@ class CacheGuardTest {
     }
 
     @Test
-    void putIsStoredWithoutTheSetting() {
-        runIn(scope(false, PrepareMode.ON_REQUEST), () -> change("put"));
+    void putOfASagaIsStored() {
+        runIn(scope(TestRules.SAGA_CONVERSATION), () -> change("put"));
 
         assertThat(cache.get(KEY, String.class)).isEqualTo("undecided");
     }

@@ -19,8 +19,8 @@ import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -34,14 +34,14 @@ import org.postgresql.core.BaseConnection;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Tests how a local transaction reaches its vote when that takes more than one check. */
+/** Tests how a local transaction with early prepare reaches its vote when that takes more than one check. */
 @ExtendWith(OutputCaptureExtension.class)
 class BranchPreparerTest {
 
     private static final String ASSIGNED = "select pg_catalog.pg_current_xact_id_if_assigned()";
     private static final String PREPARE = "prepare transaction";
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture().use(TestRules.EARLY_PREPARE);
     private final ScriptedDatabase server = fixture.server;
     private final Connection connection = fixture.connection();
 
@@ -313,6 +313,20 @@ class BranchPreparerTest {
         server.failOn(PREPARE, "42710");
         update(connection, INSERT);
         assertThatThrownBy(connection::commit).isInstanceOf(BranchRefusedException.class);
+
+        fixture.registry.seal();
+
+        assertThat(fixture.registry.rollbackCause())
+                .get()
+                .extracting(AbortCause::reason)
+                .isEqualTo("branch-refused");
+    }
+
+    @Test
+    void branchThatTheServerCannotPrepareAbortsTheGlobalTransaction() throws SQLException {
+        server.failOn(PREPARE, "40001");
+        update(connection, INSERT);
+        assertThatThrownBy(connection::commit).isInstanceOf(SQLException.class);
 
         fixture.registry.seal();
 

@@ -11,7 +11,7 @@ import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import org.postgresql.core.BaseConnection;
 class BranchStartTest {
 
     private final DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final Connection connection = fixture.connection();
 
     BranchStartTest() throws SQLException {}
@@ -60,6 +60,7 @@ class BranchStartTest {
 
     @Test
     void branchEndedOnTheDriverConnectionReleasesItsSlot() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         update(connection, INSERT);
         connection.unwrap(BaseConnection.class).commit();
 
@@ -80,7 +81,7 @@ class BranchStartTest {
 
     @Test
     void joiningAHeldTransactionNeedsNoSlot() throws SQLException {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             Connection first = holding.connection();
             update(first, INSERT);
             first.commit();
@@ -92,8 +93,9 @@ class BranchStartTest {
 
     @Test
     void branchThatFailsToBeginReleasesItsSlot() throws SQLException {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             scan(holding, 5);
+            holding.bindCall("1");
             holding.held.drain(Duration.ZERO);
 
             assertThatThrownBy(() -> update(holding.connection(), INSERT)).hasMessageContaining("is shutting down");
@@ -116,6 +118,7 @@ class BranchStartTest {
     /** The notification would be delivered immediately. */
     @Test
     void notifyingFunctionIsRejectedOutsideALocalTransaction() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         fixture.server.returnRows(
                 "pg_proc", "name,text,view", new Object[] {"tells", "perform pg_notify('x', '')", false});
         connection.setAutoCommit(true);

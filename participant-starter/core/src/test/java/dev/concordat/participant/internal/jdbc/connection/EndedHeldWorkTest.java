@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
-import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +27,7 @@ class EndedHeldWorkTest {
         SQL
     }
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final Connection connection = fixture.connection();
     private final Ending ending;
 

@@ -19,7 +19,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -31,7 +31,7 @@ import org.postgresql.core.BaseConnection;
 /** Tests how a connection handles the end of a statement, and its own end. */
 class EnlistingConnectionCloseTest {
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final ScriptedDatabase server = fixture.server;
     private final Connection connection = fixture.connection();
 
@@ -48,6 +48,7 @@ class EnlistingConnectionCloseTest {
 
     @Test
     void functionThatSwitchesReadOnlyModeOffForcesAnAbort() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         connection.setAutoCommit(true);
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         update(driver, "set default_transaction_read_only = off");
@@ -81,6 +82,7 @@ class EnlistingConnectionCloseTest {
 
     @Test
     void endedTransactionIsAlsoDetectedAfterAFailure() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         server.failOn("select broken", "42601");
         assertThatThrownBy(() -> update(connection, "select broken")).isInstanceOf(SQLException.class);
@@ -92,6 +94,7 @@ class EnlistingConnectionCloseTest {
     /** For example a procedure that commits and then raises an error. */
     @Test
     void statementThatEndsTheTransactionAndFailsForcesAnAbort() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         update(connection, INSERT);
         connection.unwrap(BaseConnection.class).commit();
         SQLException failure = new SQLException("raised by the procedure", "P0001");
@@ -124,6 +127,7 @@ class EnlistingConnectionCloseTest {
 
     @Test
     void failedRollbackIsReportedWithTheOriginalFailure() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
         Connection own = new EnlistingConnection(broken, fixture.enlistment, () -> server.getConnection());
         own.setAutoCommit(false);
@@ -139,6 +143,7 @@ class EnlistingConnectionCloseTest {
 
     @Test
     void endedBranchIsNoLongerWatched() throws SQLException {
+        fixture.use(TestRules.EARLY_PREPARE);
         BranchStore store = fixture.bank.resource().branches().store();
         update(connection, INSERT);
         assertThat(PostgresTestSupport.watchesNoBranch(store)).isFalse();
@@ -151,7 +156,7 @@ class EnlistingConnectionCloseTest {
     /** That connection may already be back in its pool and in use by another caller. */
     @Test
     void abortDoesNotReachTheHeldConnection() throws SQLException {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             Connection another = mock();
             Connection own = new EnlistingConnection(holding.server.getConnection(), holding.enlistment, () -> another);
             own.setAutoCommit(false);
@@ -166,7 +171,7 @@ class EnlistingConnectionCloseTest {
 
     @Test
     void heldConnectionIsReleasedAfterADriverError() throws Exception {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             Connection own = holding.connection();
             update(own, INSERT);
             EnlistingConnection reported = own.unwrap(EnlistingConnection.class);
@@ -182,7 +187,7 @@ class EnlistingConnectionCloseTest {
 
     @Test
     void statementDoesNotOutliveTheWorkThatCreatedIt() throws SQLException {
-        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST)) {
+        try (ScriptedJdbcFixture holding = new ScriptedJdbcFixture()) {
             Connection own = holding.connection();
             update(own, INSERT);
             Statement left = mock();

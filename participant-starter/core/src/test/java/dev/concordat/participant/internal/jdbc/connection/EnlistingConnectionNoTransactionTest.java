@@ -9,7 +9,6 @@ import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
-import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -31,8 +30,8 @@ class EnlistingConnectionNoTransactionTest {
 
     private final OutsideWrites warned = outside(Mode.WARN);
     private final OutsideWrites refused = outside(Mode.REFUSE);
-    private final ScriptedJdbcFixture warning = new ScriptedJdbcFixture(PrepareMode.ON_RETURN, warned);
-    private final ScriptedJdbcFixture refusing = new ScriptedJdbcFixture(PrepareMode.ON_RETURN, refused);
+    private final ScriptedJdbcFixture warning = new ScriptedJdbcFixture(warned);
+    private final ScriptedJdbcFixture refusing = new ScriptedJdbcFixture(refused);
 
     EnlistingConnectionNoTransactionTest() throws SQLException {}
 

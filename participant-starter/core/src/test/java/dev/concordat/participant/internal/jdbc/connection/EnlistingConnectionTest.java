@@ -9,7 +9,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
-/** Tests the SQL that a connection sends for a local transaction inside a global one, and the SQL that it rejects. */
+/** Tests the SQL that a connection sends for a local transaction with early prepare, and the SQL that it rejects. */
 class EnlistingConnectionTest {
 
     private static final String PREPARE = "prepare transaction";
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture().use(TestRules.EARLY_PREPARE);
     private final ScriptedDatabase server = fixture.server;
     private final Connection connection = fixture.connection();
 

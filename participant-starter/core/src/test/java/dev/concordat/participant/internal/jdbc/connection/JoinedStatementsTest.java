@@ -10,39 +10,33 @@ import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.InstanceTag;
-import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests what statements outside a local transaction send . */
+/** Tests what statements outside a local transaction send in a conversation. */
 class JoinedStatementsTest {
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final ScriptedDatabase server = fixture.server;
-    private final BranchScope.Binding binding = bind(fixture.registry);
 
     JoinedStatementsTest() throws SQLException {}
 
     private BranchScope.Binding bind(BranchRegistry registry) {
-        TransactionRules rules = new TransactionRules(true, PrepareMode.ON_REQUEST);
-        return new BranchScope(
-                        ID, registry, ScriptedJdbcFixture.TIME, fixture.nanos::get, rules, OwningCluster.STANDARD)
+        return TestDefaults.scope(ID, registry, ScriptedJdbcFixture.TIME, fixture.nanos::get)
                 .bind();
     }
 
     @AfterEach
     void end() {
-        binding.close();
         fixture.close();
     }
 

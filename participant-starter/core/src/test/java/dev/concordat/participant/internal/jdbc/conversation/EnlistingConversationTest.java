@@ -8,20 +8,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.participant.testapp.TestRules;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
 /** Tests the application's connection when its local transaction is held open for later ones. */
 class EnlistingConversationTest {
 
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final ScriptedDatabase server = fixture.server;
     private final Connection connection = fixture.connection();
 
@@ -64,18 +65,6 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void rejectsAStatementCreatedOnAnotherConnection() throws SQLException {
-        update(connection);
-        connection.commit();
-        Connection other = fixture.dataSource.getConnection();
-        PreparedStatement kept = other.prepareStatement(INSERT);
-        other.setAutoCommit(false);
-
-        assertThatThrownBy(kept::executeUpdate)
-                .hasMessageContaining("Create the statement again in each local transaction");
-    }
-
-    @Test
     void rejectsEndingAHeldTransactionBySql() throws SQLException {
         update(connection);
 
@@ -110,72 +99,12 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void connectionWithUnrepeatableSessionStateCannotJoin() throws SQLException {
-        update(connection);
-        connection.commit();
-        Connection other = another();
-        other.setAutoCommit(true);
-        try (Statement statement = other.createStatement()) {
-            statement.execute("set session characteristics as transaction deferrable");
-        }
-        other.setAutoCommit(false);
-
-        assertThatThrownBy(() -> update(other)).hasMessageContaining("SET by SQL");
-    }
-
-    @Test
     void driverConnectionIsNotExposed() throws SQLException {
         update(connection);
 
         assertThatThrownBy(() -> connection.unwrap(BaseConnection.class))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("cannot be part of a conversation");
-    }
-
-    private Connection withUnseenWork() throws SQLException {
-        update(connection);
-        connection.commit();
-        Connection other = fixture.dataSource.getConnection();
-        BaseConnection driver = other.unwrap(BaseConnection.class);
-        other.setAutoCommit(false);
-        update(driver);
-        server.sent().clear();
-        return other;
-    }
-
-    @Test
-    void earlierWriteOnTheUnwrappedConnectionForcesAnAbort() throws SQLException {
-        Connection other = withUnseenWork();
-        server.returnValue("pg_current_xact_id_if_assigned", "77");
-
-        assertThatThrownBy(() -> update(other)).hasMessageContaining("cannot be part of a conversation");
-
-        assertThat(server.sent()).endsWith("rollback");
-        assertThat(fixture.registry.rollbackCause()).isPresent();
-    }
-
-    @Test
-    void earlierReadOnTheUnwrappedConnectionIsDiscarded() throws SQLException {
-        Connection other = withUnseenWork();
-
-        update(other);
-
-        assertThat(server.sent()).contains("rollback").endsWith("savepoint concordat_1", INSERT);
-        assertThat(fixture.registry.rollbackCause()).isEmpty();
-    }
-
-    /** Its own connection was returned to the pool. */
-    @Test
-    void refusedConnectionContinuesOnANewSession() throws SQLException {
-        Connection other = withUnseenWork();
-        int own = server.session();
-        server.returnValue("pg_current_xact_id_if_assigned", "77");
-        assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
-        fixture.outside();
-
-        update(other);
-
-        assertThat(server.session()).isNotEqualTo(own);
     }
 
     @Test
@@ -186,16 +115,6 @@ class EnlistingConversationTest {
         update(another());
 
         assertThat(fixture.hasSent("pg_current_xact_id_if_assigned")).isFalse();
-    }
-
-    @Test
-    void failedWriteCheckCountsAsAWrite() throws SQLException {
-        Connection other = withUnseenWork();
-        server.failOn("pg_current_xact_id_if_assigned", "25P02");
-
-        assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
-
-        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test
@@ -270,5 +189,111 @@ class EnlistingConversationTest {
 
         assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
         assertThat(server.opened()).isEqualTo(before);
+    }
+
+    @Test
+    void statementCreatedInAutoCommitModeRunsInTheHeldSession() throws SQLException {
+        update(connection);
+        connection.commit();
+        int held = server.session();
+        Connection other = fixture.dataSource.getConnection();
+        PreparedStatement kept = other.prepareStatement(INSERT);
+        other.setAutoCommit(false);
+
+        kept.executeUpdate();
+
+        assertThat(server.sent()).endsWith("savepoint concordat_1", INSERT);
+        assertThat(server.session()).isEqualTo(held);
+    }
+
+    /** A saga's work outside a local transaction stays on the application's own connection. */
+    @Nested
+    class InASaga {
+
+        InASaga() {
+            fixture.use(TestRules.SAGA_CONVERSATION);
+        }
+
+        @Test
+        void rejectsAStatementCreatedOnAnotherConnection() throws SQLException {
+            update(connection);
+            connection.commit();
+            Connection other = fixture.dataSource.getConnection();
+            PreparedStatement kept = other.prepareStatement(INSERT);
+            other.setAutoCommit(false);
+
+            assertThatThrownBy(kept::executeUpdate)
+                    .hasMessageContaining("Create the statement again in each local transaction");
+        }
+
+        @Test
+        void connectionWithUnrepeatableSessionStateCannotJoin() throws SQLException {
+            update(connection);
+            connection.commit();
+            Connection other = another();
+            other.setAutoCommit(true);
+            try (Statement statement = other.createStatement()) {
+                statement.execute("set session characteristics as transaction deferrable");
+            }
+            other.setAutoCommit(false);
+
+            assertThatThrownBy(() -> update(other)).hasMessageContaining("SET by SQL");
+        }
+
+        @Test
+        void earlierWriteOnTheUnwrappedConnectionForcesAnAbort() throws SQLException {
+            Connection other = withUnseenWork();
+            server.returnValue("pg_current_xact_id_if_assigned", "77");
+
+            assertThatThrownBy(() -> update(other)).hasMessageContaining("cannot be part of a conversation");
+
+            assertThat(server.sent()).endsWith("rollback");
+            assertThat(fixture.registry.rollbackCause()).isPresent();
+        }
+
+        @Test
+        void earlierReadOnTheUnwrappedConnectionIsDiscarded() throws SQLException {
+            Connection other = withUnseenWork();
+
+            update(other);
+
+            assertThat(server.sent()).contains("rollback").endsWith("savepoint concordat_1", INSERT);
+            assertThat(fixture.registry.rollbackCause()).isEmpty();
+        }
+
+        /** Its own connection was returned to the pool. */
+        @Test
+        void refusedConnectionContinuesOnANewSession() throws SQLException {
+            Connection other = withUnseenWork();
+            int own = server.session();
+            server.returnValue("pg_current_xact_id_if_assigned", "77");
+            assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
+            fixture.outside();
+
+            update(other);
+
+            assertThat(server.session()).isNotEqualTo(own);
+        }
+
+        @Test
+        void failedWriteCheckCountsAsAWrite() throws SQLException {
+            Connection other = withUnseenWork();
+            server.failOn("pg_current_xact_id_if_assigned", "25P02");
+
+            assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
+
+            assertThat(fixture.registry.rollbackCause()).isPresent();
+        }
+
+        private Connection withUnseenWork() throws SQLException {
+            update(connection);
+            connection.commit();
+            Connection other = fixture.dataSource.getConnection();
+            BaseConnection driver = other.unwrap(BaseConnection.class);
+            other.setAutoCommit(false);
+            update(driver);
+            server.sent().clear();
+            return other;
+        }
     }
 }

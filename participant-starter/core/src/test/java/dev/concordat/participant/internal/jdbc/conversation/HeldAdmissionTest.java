@@ -10,12 +10,11 @@ import dev.concordat.participant.internal.jdbc.ConversationFixture;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Holders;
-import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.context.TransactionRules;
+import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -224,12 +223,12 @@ class HeldAdmissionTest {
 
     @Test
     void drainServesRunningRequestsAndRejectsNewOnes() {
-        BranchScope running = scope(0);
+        BranchScope running = call();
         List<Place> open = fill(0);
-        CompletableFuture<Place> waiting = enqueue(scope(0));
+        CompletableFuture<Place> waiting = enqueue(call());
         CompletableFuture<Void> drain = CompletableFuture.runAsync(() -> admission.drain(LONG), THREADS);
         await().untilAsserted(() ->
-                assertThatThrownBy(() -> admission.tryEnter(scope(0))).hasMessageContaining("shutting down"));
+                assertThatThrownBy(() -> admission.tryEnter(call())).hasMessageContaining("shutting down"));
 
         open.forEach(Place::close);
         admission.enter(running, false).close();
@@ -240,23 +239,31 @@ class HeldAdmissionTest {
     }
 
     @Test
-    void endOfTheDrainRejectsWaitingRequestsButNotTheInitiatorOfASingleTransaction() {
+    void endOfTheDrainRejectsWaitingCallsButNotAnInitiator() {
         List<Place> open = fill(0);
-        CompletableFuture<Place> waiting = enqueue(scope(0));
+        CompletableFuture<Place> waiting = enqueue(call());
 
         admission.drain(Duration.ZERO);
 
         assertThat(waiting).failsWithin(LONG).withThrowableThat().withMessageContaining("shutting down");
         open.forEach(Place::close);
-        BranchScope single = new BranchScope(
+        BranchScope initiator = scope(0);
+        assertThat(admission.tryEnter(initiator)).isPresent();
+        assertThat(admission.isOverdue(initiator.transaction())).isFalse();
+    }
+
+    @Test
+    void drainRejectsTheInitiatorOfASaga() {
+        BranchScope saga = TestDefaults.scope(
                 nextId(),
                 BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
                 LONG,
                 System::nanoTime,
-                new TransactionRules(true, PrepareMode.ON_REQUEST),
-                OwningCluster.STANDARD);
-        assertThat(admission.tryEnter(single)).isPresent();
-        assertThat(admission.isOverdue(single.transaction())).isFalse();
+                TestRules.SAGA_CONVERSATION);
+
+        admission.drain(Duration.ZERO);
+
+        assertThatThrownBy(() -> admission.tryEnter(saga)).hasMessageContaining("shutting down");
     }
 
     private void assertOverloaded(BranchScope scope, String detail) {
@@ -284,6 +291,10 @@ class HeldAdmissionTest {
         BranchScope scope = ConversationFixture.initiator(nextId(), LONG);
         scope.holders().inherit(new Holders(connections, List.of()));
         return scope;
+    }
+
+    private BranchScope call() {
+        return ConversationFixture.call(nextId(), "1", LONG);
     }
 
     private BranchScope scopeOf(String method) {

@@ -241,10 +241,10 @@ class HeldTransactionsTest {
 
         assertThat(fixture.sent).contains("rollback");
         assertThat(held.holds(ConversationFixture.ID)).isFalse();
-        assertThatThrownBy(() -> fixture.begin(ConversationFixture.initiator(OTHER, LONG)))
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call(OTHER, "1", LONG)))
                 .hasMessageContaining("is shutting down");
         held.resume();
-        assertThat(fixture.begin(ConversationFixture.initiator(OTHER, LONG))).isNotNull();
+        assertThat(fixture.begin(ConversationFixture.call(OTHER, "1", LONG))).isNotNull();
     }
 
     @Test

@@ -12,7 +12,6 @@ import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,7 +32,7 @@ class ParticipatingDatabaseTest {
             .format();
 
     private final DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
-    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture();
     private final ScriptedDatabase server = fixture.server;
     private final ParticipatingDatabase database = fixture.bank;
 

@@ -27,6 +27,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -323,7 +324,7 @@ class DataSourceRegistryTest {
         }
     }
 
-    /** Works in a global transaction, on a connection to the given database. */
+    /** Works on a connection to the given database, with early prepare because the held transactions are a mock. */
     private void work(ScriptedDatabase database) throws SQLException {
         BranchEnlistment enlistment = new BranchEnlistment(
                 () -> new BranchSettings(OWNER, Duration.ofSeconds(1), WaitReporter.NONE),
@@ -335,7 +336,8 @@ class DataSourceRegistryTest {
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(OWNER.participant(), false),
                 Duration.ofSeconds(30),
-                System::nanoTime);
+                System::nanoTime,
+                TestRules.EARLY_PREPARE);
         BranchScope.Binding binding = scope.bind();
         try (Connection connection = new EnlistingDataSource(database, enlistment).getConnection()) {
             connection.setAutoCommit(false);

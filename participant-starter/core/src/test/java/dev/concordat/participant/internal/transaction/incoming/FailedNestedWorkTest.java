@@ -3,10 +3,10 @@ package dev.concordat.participant.internal.transaction.incoming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.transaction.branch.CallBranches;
-import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.LocalBranches;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.BranchesHeader.Entry;
@@ -27,7 +27,7 @@ class FailedNestedWorkTest {
     private static final ParticipantName LEDGER = new ParticipantName("ledger");
     private static final Entry HELD = Entry.held(new BranchId("1"), LEDGER, "i-1");
     private static final TransactionHeader CALL =
-            TransactionHeader.parse("\"01M7Z7XPR86ETKJ6S7PJAK3ES7\";timeout=30000;branch=\"2\"");
+            TransactionHeader.parse("\"01M7Z7XPR86ETKJ6S7PJAK3ES7\";timeout=30000;branch=\"2\";prepare=on-request");
 
     private final IncomingCalls calls =
             TestDefaults.incomingCalls(new ParticipantName("shop"), scope -> null, Withdrawal.NONE);
@@ -94,7 +94,7 @@ class FailedNestedWorkTest {
     }
 
     private IncomingCall open(PrepareMode mode) throws CallRejectedException {
-        return calls.open(CALL.withPrepare(mode), CallParameters.NONE);
+        return calls.open(CALL.withPrepare(mode), TestRules.PARAMETERS);
     }
 
     private static void callLedger(IncomingCall call, Entry response) {

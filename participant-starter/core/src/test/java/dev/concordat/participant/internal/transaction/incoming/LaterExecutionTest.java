@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.LocalBranches;
 import dev.concordat.participant.testapp.TestDefaults;
+import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LaterExecutionTest {
 
     private static final TransactionHeader CALL =
-            TransactionHeader.parse("\"01M7Z7XPR86ETKJ6S7PJAK3ES7\";timeout=30000;branch=\"2\"");
+            TransactionHeader.parse("\"01M7Z7XPR86ETKJ6S7PJAK3ES7\";timeout=30000;branch=\"2\";prepare=on-request");
 
     private final IncomingCalls calls =
             TestDefaults.incomingCalls(new ParticipantName("shop"), scope -> null, Withdrawal.NONE);
@@ -61,6 +61,6 @@ class LaterExecutionTest {
     }
 
     private IncomingCall open() throws CallRejectedException {
-        return calls.open(CALL, CallParameters.NONE);
+        return calls.open(CALL, TestRules.PARAMETERS);
     }
 }
