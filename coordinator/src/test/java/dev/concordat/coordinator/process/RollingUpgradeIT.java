@@ -104,7 +104,6 @@ class RollingUpgradeIT {
         cluster.start(2, older);
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(1, READINESS))
                 .contains("n2 (version", "n3 (version"));
-        cluster.stop(1);
         cluster.start(0, null);
 
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(0, READINESS))
@@ -114,6 +113,7 @@ class RollingUpgradeIT {
                 .contains("Upgrade n2 (version", "n3 (version");
         assertThat(cluster.get(0, "/v1/cluster")).contains("\"leader\"", "\"n3\"");
 
+        cluster.stop(1);
         cluster.start(1, null);
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(1, READINESS))
                 .contains("Upgrade n3 (version"));
