@@ -20,6 +20,7 @@ import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator.Holder;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
@@ -128,7 +129,8 @@ class JdbcHolderLocatorTest {
         "bank/i-1 bank/i-2, true, true"
     })
     void queriesTheDatabaseOnlyIfTheListAdmitsAnotherHolder(String entries, boolean serial, boolean queries) {
-        TransactionHeader call = new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2"));
+        TransactionHeader call =
+                new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2")).withPrepare(PrepareMode.ON_REQUEST);
         HolderList list = new HolderList(List.of(entries.split(" ", -1)), serial);
 
         assertThat(holders.findOtherHolder(call, new CallParameters(true, null, list, null))
@@ -161,7 +163,8 @@ class JdbcHolderLocatorTest {
         when(down.findRemoteHolder(ID)).thenThrow(new CannotGetJdbcConnectionException("down"));
         List<DatabaseEntry> both = List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class)), reachable);
         when(dataSources.entries()).thenReturn(both);
-        TransactionHeader call = new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2"));
+        TransactionHeader call =
+                new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2")).withPrepare(PrepareMode.ON_REQUEST);
         CallParameters first = new CallParameters(true, null, new HolderList(List.of("shop/i-3"), false), null);
         CallParameters later = new CallParameters(true, null, new HolderList(List.of("bank/i-2"), false), null);
 
