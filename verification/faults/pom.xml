@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-verification-faults</artifactId>
   <name>Concordat :: verification :: faults</name>
-  <description>Tests of services under process, database and proxy faults, incidents and upgrades</description>
+  <description>Tests of services under process, database and proxy faults and incidents</description>
 
   <dependencies>
     <dependency>
@@ -77,8 +77,6 @@
           <!-- The JVM reads the name of the hosts file once, so it has to be on the command line. -->
           <argLine>${test.jvm} ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/../apps/src/main/resources/hosts"</argLine>
           <systemPropertyVariables>
-            <maven.home>${maven.home}</maven.home>
-            <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
             <training.skip>${training.skip}</training.skip>
             <crash.ways>${crash.ways}</crash.ways>

@@ -18,7 +18,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The counter service. It also runs with released starters, so it may use only their API. */
+/** The counter service. */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({Counter.class, Increments.class, CounterApplication.Startup.class, CounterApplication.Readiness.class})

@@ -1,6 +1,5 @@
 package dev.concordat.verification.deployments;
 
-import dev.concordat.verification.site.Release;
 import dev.concordat.verification.site.SecurityConfiguration;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
@@ -37,7 +36,6 @@ final class CounterServices implements AutoCloseable {
     private final ProcessReaper leash = ProcessReaper.start(directory);
     private final Path jar;
 
-    /** Uses the starter of this build. */
     CounterServices() {
         this(CounterApplication.class);
     }
@@ -50,19 +48,9 @@ final class CounterServices implements AutoCloseable {
         this.jar = ServiceJar.of(application, classPath, directory);
     }
 
-    /** Runs another application with the starter of this build. */
+    /** Runs another application. */
     static CounterServices of(Class<?> application) {
         return new CounterServices(application);
-    }
-
-    /** Uses the starter of a release. */
-    CounterServices(Release release) {
-        this(CounterApplication.class, classPath(release));
-    }
-
-    /** Runs another application with the starter of a release. */
-    static CounterServices of(Class<?> application, Release release) {
-        return new CounterServices(application, classPath(release));
     }
 
     /** Runs another application on Spring Boot 3.5, in the servlet container {@code jetty} or {@code undertow}. */
@@ -80,11 +68,6 @@ final class CounterServices implements AutoCloseable {
     private static Stream<Path> readClassPath(String module) throws IOException {
         String entries = Files.readString(Path.of(module, "target/classpath.txt"));
         return Stream.of(entries.strip().split(File.pathSeparator)).map(Path::of);
-    }
-
-    private static List<Path> classPath(Release release) {
-        return Stream.concat(release.starter().stream(), classPath().filter(Release::isShared))
-                .toList();
     }
 
     /**

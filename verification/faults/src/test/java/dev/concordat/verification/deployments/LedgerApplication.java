@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
-/** A service that stores a row for each call. It also runs with released starters and on Spring Boot 3.5. */
+/** A service that stores a row for each call. It also runs on Spring Boot 3.5. */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({LedgerApplication.Ledger.class, CounterApplication.Readiness.class})

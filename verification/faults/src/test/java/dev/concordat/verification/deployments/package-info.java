@@ -1,4 +1,4 @@
-/** Black-box tests of deployments with real processes: load balancers, proxies, startup, shutdown and released versions. */
+/** Black-box tests of deployments with real processes: load balancers, proxies, startup and shutdown. */
 @NullMarked
 package dev.concordat.verification.deployments;
 

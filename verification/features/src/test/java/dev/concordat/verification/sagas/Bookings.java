@@ -8,7 +8,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Steps that write to a journal, which all services share. It uses nothing that a released starter lacks. */
+/** Steps that write to a journal, which all services share. */
 class Bookings {
 
     static final String SCHEMA =

@@ -1,18 +1,17 @@
-package dev.concordat.verification.site;
+package dev.concordat.verification.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.verification.support.ColdStart;
-import dev.concordat.verification.support.CoordinatorLauncher;
-import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.FileMutex;
-import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +19,10 @@ import org.springframework.core.io.FileSystemResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * The jars of a released version, built from the Git history of this repository. They are kept in the local Maven
- * repository, so each release is built once per machine. Those of any other commit are kept in {@code target}.
+ * The jars of the latest release, built from the Git history of this repository. They are kept in the local Maven
+ * repository, so it is built once per machine.
  */
-public record Release(Path directory) {
+record Release(Path directory) {
 
     private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
     private static final Path LOG = Path.of("target/site-logs/release-build.log");
@@ -33,19 +32,20 @@ public record Release(Path directory) {
     private static final List<String> STARTER = List.of(
             "participant-starter/target/concordat-spring-boot-starter.jar",
             "participant-starter/core/target/concordat-participant-core.jar",
+            "participant-starter/outbox/target/concordat-outbox.jar",
+            "participant-starter/version-check/target/concordat-version-check.jar",
             "protocol/target/concordat-protocol.jar",
             "db-migrations/target/concordat-db-migrations.jar");
 
-    /** Builds a release, such as 0.4, or a commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
-    public static Release of(String version) throws IOException {
+    /** Builds the release if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
+    static Release latest() throws IOException {
         Properties releases = load(REPOSITORY.resolve("verification/releases.properties"));
-        String commit = releases.getProperty(version, version);
+        String commit = releases.getProperty(
+                Collections.max(releases.stringPropertyNames(), Comparator.comparing(Version::parse)));
         String local = System.getProperty("maven.repo.local");
-        Path cache = local != null && releases.containsKey(version)
-                ? Path.of(local, ".cache", "concordat-releases")
-                : Path.of("target/release-jars");
+        Path cache = local != null ? Path.of(local, ".cache", "concordat-releases") : Path.of("target/release-jars");
         Release release = new Release(cache.resolve(commit).toAbsolutePath());
-        // The tests of two modules may need the same release concurrently.
+        // The builds of two checkouts may need it concurrently.
         return FileMutex.run(cache.resolve(commit + ".lock"), () -> {
             if (!Files.exists(release.directory)) {
                 release.build(commit);
@@ -54,25 +54,17 @@ public record Release(Path directory) {
         });
     }
 
-    public Path coordinator() {
+    Path coordinator() {
         return kept(COORDINATOR);
     }
 
-    /** Starts a node with this release's jar, without waiting. Its output goes to {@code target/site-logs}. */
-    public JavaProcess start(CoordinatorNode node, ProcessReaper reaper) {
-        return CoordinatorLauncher.small(coordinator())
-                .withOptions(ColdStart.JVM_OPTIONS)
-                .withOptions(Host.jvmOptions())
-                .start(node, LOG.resolveSibling(node.name() + ".log"), reaper);
-    }
-
     /** The starter and the modules that it depends on. */
-    public List<Path> starter() {
-        return STARTER.stream().map(this::kept).filter(Files::exists).toList();
+    List<Path> starter() {
+        return STARTER.stream().map(this::kept).toList();
     }
 
     /** Whether a service with a released starter also uses this entry of the tests' class path. */
-    public static boolean isShared(Path entry) {
+    static boolean isShared(Path entry) {
         String name = String.valueOf(entry.getFileName());
         return entry.endsWith("test-classes")
                 || entry.endsWith("apps/target/classes")
@@ -102,11 +94,7 @@ public record Release(Path directory) {
             String version = load(source.resolve("protocol/target/maven-archiver/pom.properties"))
                     .getProperty("version");
             for (String jar : STARTER) {
-                Path built = source.resolve(jar.replace(".jar", "-" + version + ".jar"));
-                // The first releases have no separate core.
-                if (Files.exists(built)) {
-                    Files.copy(built, draft.kept(jar));
-                }
+                Files.copy(source.resolve(jar.replace(".jar", "-" + version + ".jar")), draft.kept(jar));
             }
             Files.move(draft.directory, directory);
         }
@@ -123,11 +111,12 @@ public record Release(Path directory) {
                 home == null ? "mvn" : home + "/bin/mvn",
                 "--batch-mode",
                 "--no-transfer-progress",
-                "--projects=coordinator,participant-starter",
+                "--projects=coordinator,participant-starter,participant-starter/outbox",
                 "--also-make",
                 "-Dmaven.test.skip",
                 "-Dspotless.check.skip",
-                "-Derror-prone.checks=-XepDisableAllChecks",
+                "-Dmaven.source.skip",
+                "-Dmain.checks=-XDunchecked",
                 "package"));
         String repository = System.getProperty("maven.repo.local");
         if (repository != null) {
