@@ -11,7 +11,7 @@ public final class ProblemType {
      */
     public static final String PAGE = "/concordat/problems/";
 
-    /** URN prefix without a page, used by services . */
+    /** URN prefix without a page, used by services. */
     public static final String NAME = "urn:concordat:problem:";
 
     private ProblemType() {}

@@ -26,7 +26,6 @@ class TransferController {
 
     private final Transfers transfers;
     private final GlobalTransactionTemplate transactions;
-    private final LegacyKeys legacyKeys;
     private final Banks banks;
     private final TransferResponses responses;
     private final GlobalTransactionOptions options;
@@ -34,13 +33,11 @@ class TransferController {
     TransferController(
             Transfers transfers,
             GlobalTransactionTemplate transactions,
-            LegacyKeys legacyKeys,
             Banks banks,
             TransferResponses responses,
             TransferProperties properties) {
         this.transfers = transfers;
         this.transactions = transactions;
-        this.legacyKeys = legacyKeys;
         this.banks = banks;
         this.responses = responses;
         this.options = GlobalTransactionOptions.DEFAULTS
@@ -69,7 +66,7 @@ class TransferController {
         }
         var once = options.withIdempotencyKey(key, request.canonical());
         try {
-            return legacyKeys.find(key, request).orElseGet(() -> executeAndStore(request, once));
+            return executeAndStore(request, once);
         } catch (IdempotencyKeyInUseException e) {
             return responses.refused(Problems.requestInProgress());
         } catch (IdempotencyKeyReusedException e) {

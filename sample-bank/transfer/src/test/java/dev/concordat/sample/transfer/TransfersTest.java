@@ -12,15 +12,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
@@ -102,35 +98,6 @@ class TransfersTest {
                 .contains("transaction-aborted")
                 .isEqualTo(first);
         assertThat(concordat.transactions()).hasSize(1);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "done, 10.00, -1, 201, stored, stored, 0",
-        "other, 11.00, -1, 201, stored, idempotency-key-reused, 0",
-        "running, 10.00, 1, , , request-in-progress, 0",
-        "abandoned, 10.00, -1, , , committed, 1"
-    })
-    void keysOfEarlierVersionsStillCount(
-            String key,
-            String amount,
-            int leaseHours,
-            @Nullable Integer status,
-            @Nullable String body,
-            String expected,
-            int booked,
-            @Autowired JdbcTemplate jdbc) {
-        long before = transfers.count();
-        jdbc.update(
-                "insert into idempotency_key values (?, ?, 1, now() + ? * interval '1 hour', ?, ?)",
-                key,
-                "8:bank-a/79:bank-b/12" + amount,
-                leaseHours,
-                status,
-                body);
-
-        assertThat(controller.transfer(REQUEST, key).getBody()).contains(expected);
-        assertThat(transfers.count()).isEqualTo(before + booked);
     }
 
     @Test
