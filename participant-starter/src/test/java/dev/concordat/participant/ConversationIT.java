@@ -41,7 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationIT {
 
-    private static final String MARKER = "\"[\\d.]+\\.00\\w{6}\";participant=\"bank\";vote=prepared, ";
+    private static final String MARKER = "\"[\\d.]+\\.00\\w+\";participant=\"bank\";vote=prepared, ";
     private static final Duration TIME = Duration.ofSeconds(20);
 
     private final StubCoordinator coordinator = new StubCoordinator();

@@ -275,6 +275,7 @@ class ConversationRulesIT {
 
         assertThat(vote).contains("\"result\":\"prepared\"");
         assertThat(order(bank, "commit")).contains("\"result\":\"done\"");
+        reportCommitted();
         stop.join();
         assertThat(bank.notes()).containsExactly("a");
     }
@@ -298,6 +299,7 @@ class ConversationRulesIT {
         assertThat(call(leaving, "/write/b", "2").statusCode()).isEqualTo(200);
         assertThat(order(leaving, "prepare")).contains("\"result\":\"prepared\"");
         assertThat(order(bank, "commit")).contains("\"result\":\"done\"");
+        reportCommitted();
         stop.join();
         assertThat(bank.notes()).containsExactly("a", "b");
     }
@@ -331,6 +333,13 @@ class ConversationRulesIT {
 
     private HttpResponse<String> call(RunningNotes target, String path, String branch) {
         return target.client().call(path, header(branch));
+    }
+
+    /** Makes the coordinator report the current transaction as committed, which the listeners of its calls wait for. */
+    private void reportCommitted() {
+        String committed = transaction;
+        coordinator.respondWith(request ->
+                StubCoordinator.answering(request, inquiry -> inquiry.contains(committed) ? "commit" : "pending"));
     }
 
     private HttpResponse<String> callInSaga(String path, String branch) {

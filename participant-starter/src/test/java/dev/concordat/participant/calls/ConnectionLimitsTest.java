@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.spring.boot.NonRedirectingConnectorBuilder;
 import dev.concordat.participant.internal.spring.boot.NonRedirectingFactoryBuilder;
 import dev.concordat.participant.internal.support.Closing;
@@ -184,7 +185,7 @@ class ConnectionLimitsTest {
     void callsOutsideTransactionsKeepTheDefaultLimit(HttpRedirects redirects) {
         Consumer<String> client = build(IMPATIENT, redirects);
 
-        occupy(5, () -> client.accept("/wait"));
+        occupy(5, GlobalTransactionContext.outside(() -> client.accept("/wait")));
 
         assertThatThrownBy(() -> client.accept("/read")).hasCauseInstanceOf(ConnectionRequestTimeoutException.class);
         inTransaction(() -> client.accept("/read"));

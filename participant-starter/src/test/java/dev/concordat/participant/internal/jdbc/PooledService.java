@@ -51,7 +51,7 @@ public final class PooledService implements AutoCloseable {
     public static class Application {}
 
     public PooledService(Map<String, Database> databases) {
-        this(databases, 1);
+        this(databases, 2);
     }
 
     public PooledService(Map<String, Database> databases, int poolSize) {

@@ -34,7 +34,7 @@ record Server(Container container, int port) {
         TransactionHeader header = new TransactionHeader(
                         TransactionId.of(System.currentTimeMillis(), random), TIMEOUT, new BranchId("1"))
                 .withRedirectsReported();
-        return run(program, TransactionHeader.NAME + ": " + header.format() + "\r\n");
+        return run(program, TransactionHeader.NAME + ": " + header.format() + ";rules=single-transaction\r\n");
     }
 
     private Result run(Program program, String headers) {
