@@ -43,7 +43,7 @@ class DocsRendererTest {
         for (Path file : filesIn(STARTER, ".java")) {
             PROBLEM_OF_A_SERVICE.matcher(Files.readString(file)).results().forEach(found -> slugs.add(found.group(1)));
         }
-        assertThat(slugs).contains("branch-refused", "held-elsewhere", "foreign-cluster");
+        assertThat(slugs).contains("branch-refused", "held-elsewhere", "reactive-server");
         assertThat(slugs)
                 .allSatisfy(slug -> assertThat(docsRenderer.problem(slug)).isPresent());
     }
