@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.config;
 
+import dev.concordat.protocol.internal.settings.CredentialsCheck;
 import dev.concordat.protocol.internal.settings.EditDistance;
 import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingFinding.Severity;
@@ -20,7 +21,7 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Reports keys and options that nothing reads: a misspelt one would silently leave its default in force. */
+/** Reports keys and options that nothing reads: a misspelt one would silently leave its default in force. Also checks the credentials. */
 final class KnownProperties {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(KnownProperties.class);
@@ -40,6 +41,14 @@ final class KnownProperties {
             "spring.ssl.bundle.pem.*.keystore.private-key-password",
             "spring.ssl.bundle.pem.*.truststore.certificate");
 
+    private static final List<String> CREDENTIALS = List.of(
+            "concordat.security.token",
+            "concordat.security.operator-token",
+            "concordat.security.participant-token",
+            "concordat.discovery.token",
+            "concordat.discovery.password",
+            "concordat.history.password");
+
     /** The index of the user-chosen bundle name in the name of an SSL bundle property. */
     private static final int BUNDLE_NAME_INDEX = 4;
 
@@ -56,6 +65,7 @@ final class KnownProperties {
     void check(ConfigurableEnvironment environment) {
         SettingsCheck.run(environment, "dev.concordat.coordinator.", KnownProperties::isCritical, true)
                 .forEach(KnownProperties::report);
+        CredentialsCheck.run(environment, CREDENTIALS).forEach(KnownProperties::report);
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource names) {
                 names.stream().filter(KnownProperties::isTypo).forEach(name -> report(typoFinding(name, source)));

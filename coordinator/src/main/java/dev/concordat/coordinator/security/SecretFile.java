@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.security;
 
 import dev.concordat.protocol.internal.ReloadingFile;
+import dev.concordat.protocol.internal.UnexpandedVariables;
 import dev.concordat.protocol.internal.UserInput;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,6 +61,9 @@ public final class SecretFile implements Supplier<String> {
         if (lines.size() != 1) {
             throw new IllegalArgumentException("it does not hold exactly one line");
         }
+        if (UnexpandedVariables.isBracketed(lines.getFirst())) {
+            throw new IllegalArgumentException("it holds the name of a variable instead of a password");
+        }
         return lines.getFirst();
     }
 
@@ -70,6 +74,9 @@ public final class SecretFile implements Supplier<String> {
 
     private static String parse(String content) {
         String text = UserInput.trim(content);
+        if (UnexpandedVariables.occurIn(text)) {
+            throw new IllegalArgumentException("it holds the name of a variable instead of a token");
+        }
         if (!TOKEN.matcher(text).matches()) {
             throw new IllegalArgumentException("it does not hold one word of at least 8 ASCII characters");
         }

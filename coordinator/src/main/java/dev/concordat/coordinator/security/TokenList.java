@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.security;
 
 import dev.concordat.protocol.internal.Sha256;
+import dev.concordat.protocol.internal.UnexpandedVariables;
 import dev.concordat.protocol.internal.UserInput;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ final class TokenList implements TokenAuthenticator {
         check(
                 !roles.contains(Role.PARTICIPANT) || Caller.isParticipantName(words[0]),
                 location + " has an invalid participant name: use 1 to 63 lower-case letters, digits and hyphens");
+        check(!UnexpandedVariables.occurIn(words[2]), location + " has the name of a variable instead of a token");
         check(
                 words[2].length() >= MIN_TOKEN_LENGTH,
                 location + " has a token of less than " + MIN_TOKEN_LENGTH + " characters");

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -43,6 +44,31 @@ class KnownPropertiesTest {
     void rejectsAWrongKeyWhoseValueIsAVariableOfTheSameName() {
         assertThatThrownBy(() -> check(Map.of(), "--concordat.data.dir=${CONCORDAT_DATA_DIR:/var/lib/concordat}"))
                 .hasMessageContaining("concordat.data.dir");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "concordat.security.operator-token, ${OPERATOR_VARIABLE}, it refers to a variable that is not set",
+        "concordat.security.token, prefix-$(TOKEN_VARIABLE), it refers to a variable that is not set",
+        "concordat.security.participant-token, $(openssl rand -hex 24), it refers to a variable that is not set",
+        "concordat.discovery.token, %CONSUL_VARIABLE%, it refers to a variable that is not set",
+        "concordat.discovery.password, $ETCD_VARIABLE, it refers to a variable that is not set",
+        "concordat.history.password, ${EMPTY_VARIABLE}, its variable is empty"
+    })
+    void rejectsACredentialWhoseVariableHasNoValue(String property, String value, String problem) {
+        assertThatThrownBy(() -> check(Map.of("EMPTY_VARIABLE", ""), "--" + property + "=" + value))
+                .hasMessageStartingWith(property + ": " + problem)
+                .hasMessageNotContaining("_VARIABLE");
+    }
+
+    @Test
+    void checksOnlyTheCredentialThatTakesEffect() {
+        Map<String, Object> variables = Map.of("CONCORDAT_SECURITY_OPERATORTOKEN", "$(OPERATOR_TOKEN)");
+
+        assertThatThrownBy(() -> check(variables))
+                .hasMessageStartingWith("concordat.security.operator-token: it refers");
+        assertThatCode(() -> check(variables, "--concordat.security.operator-token=real$token%42"))
+                .doesNotThrowAnyException();
     }
 
     @Test

@@ -61,4 +61,17 @@ class SecretFileTest {
                 .isThrownBy(() -> SecretFile.open(file))
                 .withMessage("it does not hold one word of at least 8 ASCII characters");
     }
+
+    @Test
+    void rejectsTheNameOfAVariableButNotAPasswordThatResemblesOne() throws IOException {
+        Path file = file("${SOME_VARIABLE}\n");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SecretFile.open(file))
+                .withMessageContaining("a variable");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SecretFile.openPassword(file))
+                .withMessageContaining("a variable");
+        assertThat(SecretFile.openPassword(file("$ECRET")).get()).isEqualTo("$ECRET");
+    }
 }

@@ -45,6 +45,8 @@ class TokenListTest {
         "-alice client 0123456789abcdef, line 1 does not begin with a name",
         "Bank participant 0123456789abcdef, line 1 has an invalid participant name",
         "alice client 0123456789abcde, line 1 has a token of less than 16 characters",
+        "alice operator ${TOKEN_0123456789}, line 1 has the name of a variable",
+        "alice operator $TOKEN_0123456789, line 1 has the name of a variable",
         "alice client 0123456789abcdéf, line 1 has a token with characters beyond ASCII",
     })
     void errorNamesTheLineButNoToken(String text, String problem) {

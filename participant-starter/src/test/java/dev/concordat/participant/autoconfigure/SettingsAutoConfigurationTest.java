@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -67,6 +68,39 @@ class SettingsAutoConfigurationTest {
                 .getFailure()
                 .hasMessageContaining("(CONCORDAT_COORDINATOR_TOKEN)")
                 .hasMessageNotContaining("hunter2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "concordat.coordinator.token, ${UNSET_VARIABLE}, not set",
+        "concordat.coordinator.token, ${EMPTY_VARIABLE}, is empty",
+        "concordat.coordinator.clusters.east-1.token, $(UNSET_VARIABLE), not set",
+        "concordat.coordinator.clusters[East_1].token, %UNSET_VARIABLE%, not set",
+        "concordat.discovery.password, $UNSET_VARIABLE, not set",
+        "concordat.propagation.secrets, 'a-secret,${UNSET_VARIABLE}', not set",
+        "concordat.propagation.secrets[0], $(UNSET_VARIABLE), not set"
+    })
+    void failsOnACredentialWhoseVariableHasNoValue(String key, String value, String problem) {
+        with(Map.of(key, value, "EMPTY_VARIABLE", "")).run(context -> assertThat(context)
+                .getFailure()
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining(problem)
+                .hasMessageNotContaining("_VARIABLE"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONCORDAT_COORDINATOR_TOKEN, ''", "CONCORDAT_COORDINATOR_CLUSTERS_EAST_TOKEN, $(EAST_TOKEN)"})
+    void failsOnACredentialVariableThatTheDeploymentDidNotFill(String variable, String value) {
+        withVariables(Map.of(variable, value))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining(".token: it"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"${SET_VARIABLE}", "${UNSET_VARIABLE:}", "", "pa$$word", "$ecret42", "a$(b)c,$D", "100%sure%"})
+    void startsWithARealOrOptionalPassword(String password) {
+        with(Map.of("concordat.discovery.password", password, "SET_VARIABLE", "hunter2"))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

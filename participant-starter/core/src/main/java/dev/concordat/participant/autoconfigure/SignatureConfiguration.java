@@ -29,7 +29,9 @@ class SignatureConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(SignatureConfiguration.class);
     private static final String SECRETS = "concordat.propagation.secrets";
     private static final int MIN_LENGTH = 32;
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}");
+    private static final String GENERATE =
+            "Generate a secret with 'openssl rand -hex 32', and give it to all services.";
+    private static final Pattern BLANKS = Pattern.compile("[\\h\\v]+");
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
 
     @Bean
@@ -52,15 +54,23 @@ class SignatureConfiguration {
     }
 
     private static void validate(String secret) {
-        String remedy = "Generate a secret with 'openssl rand -hex 32', and give it to all services.";
-        // Spring binds a placeholder without a value as text, which would be a publicly known secret.
-        if (PLACEHOLDER.matcher(secret).find()) {
-            throw new InvalidSettingException(SECRETS + " refers to a variable that is not set.", remedy);
-        }
         if (secret.length() < MIN_LENGTH) {
-            throw new InvalidSettingException(
-                    SECRETS + " has an entry of fewer than " + MIN_LENGTH + " characters.", remedy);
+            TrainingRun.tolerate(new InvalidSettingException(
+                    SECRETS + " has an entry of fewer than " + MIN_LENGTH + " characters.", GENERATE));
         }
+        if (isSeveral(secret)) {
+            TrainingRun.tolerate(new InvalidSettingException(
+                    SECRETS
+                            + " has an entry with a line break or with blanks between secrets, which would count as one secret.",
+                    "Separate secrets with commas, on one line."));
+        }
+    }
+
+    /** A passphrase may contain blanks, unless one of its words is long enough to be a secret. */
+    private static boolean isSeveral(String entry) {
+        List<String> words = BLANKS.splitAsStream(entry).toList();
+        return entry.lines().count() > 1
+                || (words.size() > 1 && words.stream().anyMatch(word -> word.length() >= MIN_LENGTH));
     }
 
     /** A coordinator on another machine shows that this is no developer's machine. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -28,16 +29,28 @@ class SignatureConfigurationTest {
                 .withPropertyValues("concordat.propagation.secrets=" + secrets);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "0123456789012345678901234567890, fewer than 32",
-        "${A_VARIABLE_WITH_A_LONG_NAME_THAT_IS_UNSET}, not set"
-    })
-    void weakSecretStopsTheStartAndIsNotShown(String secret, String problem, CapturedOutput log) {
-        with(SECRET + "," + secret)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining(problem));
+    @Test
+    void shortSecretStopsTheStartAndIsNotShown(CapturedOutput log) {
+        String tooShort = "t".repeat(31);
+        with(SECRET + "," + tooShort)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("fewer than 32"));
 
-        assertThat(log.getAll()).doesNotContain(SECRET, secret);
+        assertThat(log.getAll()).doesNotContain(SECRET, tooShort);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", " ", "\t"})
+    void secretsWithoutACommaBetweenThemStopTheStart(String separator, CapturedOutput log) {
+        with(SECRET + separator + "t".repeat(32))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("would count as one secret"));
+
+        assertThat(log.getAll()).doesNotContain(SECRET);
+    }
+
+    @Test
+    void acceptsAPassphraseAndBlanksAroundCommas() {
+        with(SECRET + ",\n a passphrase that is long enough to sign \n")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.settings;
 
 import dev.concordat.protocol.internal.UserInput;
+import dev.concordat.protocol.internal.settings.CredentialsCheck;
 import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingFinding.Severity;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
@@ -16,7 +17,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /**
  * Reports {@code concordat.*} keys that would be ignored or misread. An unknown key is normally a warning, because the
  * application may use the prefix too. A near miss of a security property stops the start: it would leave that protection off.
- * So does a removed property or value that asks for another behaviour. Runs before any bean is created.
+ * So does a removed property or value that asks for another behaviour, and a credential whose variable is not set. Runs before any bean is created.
  */
 public final class StarterSettings {
 
@@ -31,14 +32,29 @@ public final class StarterSettings {
             "concordat.participant.undeclared-session-settings",
             "set concordat.participant.session-settings as its warnings say");
 
+    private static final List<String> CREDENTIALS = List.of(
+            "concordat.propagation.secrets",
+            "concordat.coordinator.token",
+            "concordat.coordinator.clusters.*.token",
+            "concordat.discovery.password");
+
     private StarterSettings() {}
+
+    /** Returns the credentials whose variable is not set or is empty. */
+    public static List<SettingFinding> findUnsetCredentials(ConfigurableEnvironment environment) {
+        return AotSwitches.isProcessing() || TrainingRun.isActive()
+                ? List.of()
+                : CredentialsCheck.run(environment, CREDENTIALS);
+    }
 
     public static void check(ConfigurableEnvironment environment) {
         checkEnabled(environment.getProperty(ENABLED, "true"));
         checkDiscoveryType(environment.getProperty(DISCOVERY_TYPE, ""));
-        Map<Severity, List<SettingFinding>> findings = Stream.concat(
+        Map<Severity, List<SettingFinding>> findings = Stream.of(
                         SettingsCheck.run(environment, "", StarterSettings::isSecurity, false).stream(),
-                        findWarnValues(environment))
+                        findWarnValues(environment),
+                        findUnsetCredentials(environment).stream())
+                .flatMap(found -> found)
                 .collect(Collectors.groupingBy(SettingFinding::severity));
         findings.getOrDefault(Severity.WARNING, List.of())
                 .forEach(finding -> LOG.warn("A property needs attention, problem={}", describe(finding)));

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.settings;
 
 import dev.concordat.protocol.internal.ReloadingFile;
+import dev.concordat.protocol.internal.UnexpandedVariables;
 import dev.concordat.protocol.internal.UserInput;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,6 +82,9 @@ public final class TokenFile implements Supplier<String> {
                 .toList();
         if (lines.size() != 1 || !TOKEN.matcher(lines.get(0)).matches()) {
             throw new IllegalArgumentException("it does not contain exactly one word of ASCII characters");
+        }
+        if (UnexpandedVariables.occurIn(lines.get(0))) {
+            throw new IllegalArgumentException("it contains the name of a variable instead of a token");
         }
         return lines.get(0);
     }

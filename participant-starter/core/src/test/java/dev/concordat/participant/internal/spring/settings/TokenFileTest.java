@@ -70,7 +70,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "two words", "two\nlines", "t\u00f6ken"})
+    @ValueSource(strings = {"", "two words", "two\nlines", "${two}", "t\u00f6ken"})
     void invalidTokenFailsStartupWithoutBeingShown(String content) throws IOException {
         String file = file(content).toString();
         assertThatThrownBy(() -> TokenFile.clientToken(null, file))
