@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ record DataDirectory(Path path, FileChannel lockFile) implements AutoCloseable {
      */
     static DataDirectory acquire(Path path) {
         try {
-            Files.createDirectories(path);
+            DataPermissions.create(path);
             FileChannel file =
                     FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (lock(file) == null) {

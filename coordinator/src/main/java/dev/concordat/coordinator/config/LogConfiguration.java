@@ -89,7 +89,9 @@ class LogConfiguration {
         level.check();
         List<LogObserver> observers =
                 Stream.concat(Stream.of(feed, level), history.stream()).toList();
-        return new OpenedLog(RatisLog.open(options, observers, vitals, halt));
+        RatisLog log = RatisLog.open(options, observers, vitals, halt);
+        DataPermissions.restrict(directory.path());
+        return new OpenedLog(log);
     }
 
     /** Holds the open log, from which the beans for its interfaces are derived. */
