@@ -1,7 +1,7 @@
 # Three coordinators, the sample bank and its dependencies:
-# echo "TRANSACTION_SECRET=$(openssl rand -hex 32)" >> .env
+# sample-bank/compose/create-env
 # mvn -Dmaven.test.skip package && docker compose up --build
-# The ports are published on the loopback address only. The tokens are for this example: set your own.
+# The ports are published on the loopback address only. All credentials come from the file .env.
 # Variable names are the property names in upper case, without dashes.
 
 x-coordinator: &coordinator
@@ -27,12 +27,12 @@ x-coordinator-environment: &coordinator-environment
   CONCORDAT_RAFT_MEMBERS: n1=n1:8800,n2=n2:8800,n3=n3:8800
   # Raft has no authentication of its own: nothing else may be attached to this network.
   CONCORDAT_RAFT_TRUSTEDNETWORK: "true"
-  CONCORDAT_SECURITY_TOKEN: &token ${CONCORDAT_TOKEN:-example-token-change-me}
-  CONCORDAT_SECURITY_OPERATORTOKEN: ${CONCORDAT_OPERATOR_TOKEN:-example-operator-token-change-me}
+  CONCORDAT_SECURITY_TOKEN: &token ${CONCORDAT_TOKEN:?run sample-bank/compose/create-env}
+  CONCORDAT_SECURITY_OPERATORTOKEN: &operator-token ${CONCORDAT_OPERATOR_TOKEN:?run sample-bank/compose/create-env}
   # The history of finished transactions, for operators. The coordinators do not wait for this database.
   CONCORDAT_HISTORY_URL: jdbc:postgresql://history:5432/history
   CONCORDAT_HISTORY_USERNAME: concordat
-  CONCORDAT_HISTORY_PASSWORD: &password ${POSTGRES_PASSWORD:-example-password-change-me}
+  CONCORDAT_HISTORY_PASSWORD: &password ${POSTGRES_PASSWORD:?run sample-bank/compose/create-env}
 
 x-service-environment: &service-environment
   SERVER_ADDRESS: 0.0.0.0
@@ -40,7 +40,7 @@ x-service-environment: &service-environment
   SPRING_DATASOURCE_PASSWORD: *password
   CONCORDAT_COORDINATOR_URLS: http://n1:8700,http://n2:8700,http://n3:8700
   CONCORDAT_COORDINATOR_TOKEN: *token
-  CONCORDAT_PROPAGATION_SECRETS: ${TRANSACTION_SECRET:?set it in .env to a value from openssl rand -hex 32}
+  CONCORDAT_PROPAGATION_SECRETS: ${TRANSACTION_SECRET:?run sample-bank/compose/create-env}
 
 x-after-database: &after-database
   postgres:
@@ -154,6 +154,7 @@ services:
   grafana:
     image: grafana/grafana:12.1.0
     environment:
+      GF_SECURITY_ADMIN_PASSWORD: *operator-token
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/concordat.json

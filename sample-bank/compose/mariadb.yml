@@ -8,7 +8,7 @@ services:
       MARIADB_RANDOM_ROOT_PASSWORD: "yes"
       MARIADB_DATABASE: bank_b
       MARIADB_USER: concordat
-      MARIADB_PASSWORD: ${POSTGRES_PASSWORD:-example-password-change-me}
+      MARIADB_PASSWORD: ${POSTGRES_PASSWORD:?run sample-bank/compose/create-env}
     volumes: ["mariadb:/var/lib/mysql"]
     healthcheck:
       test: ["CMD", "healthcheck.sh", "--connect", "--innodb_initialized"]

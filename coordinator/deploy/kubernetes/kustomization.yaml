@@ -1,5 +1,4 @@
-# Three coordinators. Set the values that docs/operating/deployment.md lists, then run:
-# kubectl apply -k coordinator/deploy/kubernetes
+# Three coordinators. This base has no tokens: apply it through the overlay that docs/operating/deployment.md shows.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: concordat

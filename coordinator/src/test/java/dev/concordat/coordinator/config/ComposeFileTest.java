@@ -61,8 +61,8 @@ class ComposeFileTest {
     void coordinatorAcceptsItsVariables(String node) {
         Map<String, Object> variables = new HashMap<>();
         map(map(services.get(node)).get("environment"))
-                .forEach((name, value) ->
-                        variables.put(name.toString(), value.toString().replaceAll("\\$\\{\\w+:-([^}]*)}", "$1")));
+                .forEach((name, value) -> variables.put(
+                        name.toString(), value.toString().replaceAll("\\$\\{(\\w+):\\?[^}]*}", "value-of-$1")));
         StandardEnvironment environment = new StandardEnvironment();
         environment
                 .getPropertySources()

@@ -1,11 +1,13 @@
 package dev.concordat.coordinator.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import dev.concordat.coordinator.security.TokenFile;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Namespace;
@@ -83,6 +85,25 @@ class DeploymentFilesTest {
                             .get("publishNotReadyAddresses"))
                     .as("%s", service)
                     .isEqualTo(new JsonPrimitive(true));
+        }
+    }
+
+    @Test
+    void kubernetesBaseContainsNoToken() throws IOException {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TokenFile.open(KUBERNETES.resolve("tokens")))
+                .withMessage("it lists no token");
+        assertThat(Files.readAllLines(KUBERNETES.resolve("tokens.env")))
+                .allMatch(line -> line.startsWith("#") || line.endsWith("="));
+    }
+
+    @Test
+    void composeRequiresEveryCredentialFromItsEnvironment() throws IOException {
+        for (String file : List.of("docker-compose.yml", "sample-bank/compose/mariadb.yml")) {
+            assertThat(Files.readAllLines(ROOT.resolve(file)))
+                    .filteredOn(line -> line.matches(" *\\w+(TOKEN|SECRETS|(?<!RANDOM_ROOT)_PASSWORD): .*"))
+                    .isNotEmpty()
+                    .allMatch(line -> line.matches(".*: (\\*[\\w-]+|(&[\\w-]+ )?\\$\\{\\w+:\\?.*})"));
         }
     }
 

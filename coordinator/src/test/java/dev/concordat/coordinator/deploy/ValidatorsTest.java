@@ -28,7 +28,13 @@ class ValidatorsTest {
 
     @Test
     void composeReadsItsFile(@TempDir Path variables) throws IOException, InterruptedException {
-        Path secret = Files.writeString(variables.resolve("secret.env"), "TRANSACTION_SECRET=" + "s".repeat(32));
+        Path secret = variables.resolve(".env");
+        Process creation = new ProcessBuilder(ROOT.resolve("sample-bank/compose/create-env")
+                        .toAbsolutePath()
+                        .toString())
+                .directory(variables.toFile())
+                .start();
+        assertThat(creation.waitFor()).isZero();
         assertThat(here("docker-compose")
                         .accepts(
                                 ROOT,

@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class ManifestPods implements AutoCloseable {
 
     static final String[] OPERATOR = {
-        "Authorization", "Bearer example-token-change-me-alice", "Content-Type", "application/json"
+        "Authorization", "Bearer the-token-of-the-operator", "Content-Type", "application/json"
     };
 
     private static final Path KUBERNETES = Path.of("deploy", "kubernetes");
@@ -38,8 +38,8 @@ final class ManifestPods implements AutoCloseable {
         }
         replacements.put("0.0.0.0", "127.0.0.1");
         replacements.put("/etc/concordat", directory.toString());
-        Files.copy(KUBERNETES.resolve("tokens"), directory.resolve("tokens"));
-        Files.writeString(directory.resolve("participant-token"), "example-token-change-me");
+        Files.writeString(directory.resolve("tokens"), "alice operator the-token-of-the-operator");
+        Files.writeString(directory.resolve("participant-token"), "the-token-for-callbacks");
     }
 
     /** Starts the pod on the named volume, without the given variables. */
