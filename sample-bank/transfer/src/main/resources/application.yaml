@@ -50,6 +50,9 @@ concordat:
     retention: "off"
   coordinator:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
+  propagation:
+    # The same for all services: openssl rand -hex 32
+    secrets: ${TRANSACTION_SECRET}
   participant:
     name: transfer
 transfer:

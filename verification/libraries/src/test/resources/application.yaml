@@ -2,6 +2,7 @@ concordat:
   # Each test begins its own local transactions inside the global one.
   participant.missing-transactional: allow
   participant.writes-outside: allow
+  propagation.accept-unsigned: true
 spring:
   application.name: shop
   main.banner-mode: "off"

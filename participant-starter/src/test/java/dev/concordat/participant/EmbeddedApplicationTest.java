@@ -122,6 +122,7 @@ class EmbeddedApplicationTest {
             runner.withPropertyValues(
                             memory("h2"),
                             "spring.application.name=trip",
+                            "concordat.propagation.accept-unsigned=true",
                             "concordat.coordinator.urls=" + coordinator.url())
                     .run(context -> {
                         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
@@ -179,6 +180,7 @@ class EmbeddedApplicationTest {
         runner.withPropertyValues(
                         "spring.datasource.url=jdbc:h2:file:" + directory.resolve("notes"),
                         "spring.application.name=trip",
+                        "concordat.propagation.accept-unsigned=true",
                         "concordat.coordinator.urls=" + ClosedPort.URL)
                 .run(context -> assertThat(context.getStartupFailure())
                         .rootCause()

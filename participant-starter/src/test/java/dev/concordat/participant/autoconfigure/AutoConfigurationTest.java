@@ -59,7 +59,9 @@ class AutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner().withConfiguration(STARTER);
 
     private final ApplicationContextRunner configured = runner.withPropertyValues(
-            "spring.application.name=trip", "concordat.coordinator.urls=" + ClosedPort.URL + "," + ClosedPort.URL);
+            "spring.application.name=trip",
+            "concordat.propagation.accept-unsigned=true",
+            "concordat.coordinator.urls=" + ClosedPort.URL + "," + ClosedPort.URL);
 
     @Test
     void anInitiatorNeedsNeitherDatabaseNorWebServer() {
@@ -77,7 +79,10 @@ class AutoConfigurationTest {
     void aWebApplicationGetsTheFilter() {
         new WebApplicationContextRunner()
                 .withConfiguration(STARTER)
-                .withPropertyValues("spring.application.name=trip", "concordat.coordinator.urls=" + ClosedPort.URL)
+                .withPropertyValues(
+                        "spring.application.name=trip",
+                        "concordat.propagation.accept-unsigned=true",
+                        "concordat.coordinator.urls=" + ClosedPort.URL)
                 .run(context -> assertThat(context.getBean("concordatBranchContextFilter", FilterRegistrationBean.class)
                                 .getFilter())
                         .isInstanceOf(BranchContextFilter.class));
@@ -89,6 +94,7 @@ class AutoConfigurationTest {
                 .withConfiguration(STARTER)
                 .withPropertyValues(
                         "spring.application.name=trip",
+                        "concordat.propagation.accept-unsigned=true",
                         "concordat.coordinator.urls=" + ClosedPort.URL,
                         "concordat.participant.snapshots=yes",
                         "concordat.one-phase-commit=off")
@@ -163,7 +169,8 @@ class AutoConfigurationTest {
 
     @Test
     void missingNameFailsStartupAndNamesTheProperty() {
-        runner.withPropertyValues("concordat.coordinator.urls=" + ClosedPort.URL)
+        runner.withPropertyValues(
+                        "concordat.propagation.accept-unsigned=true", "concordat.coordinator.urls=" + ClosedPort.URL)
                 .run(context -> assertThat(analysis(context.getStartupFailure()).getAction())
                         .contains("concordat.participant.name"));
     }

@@ -64,7 +64,10 @@ class ClientBeansTest {
             URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/rooms");
     private final List<String> branches = new CopyOnWriteArrayList<>();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + instance.resolve("/"))
+            .withPropertyValues(
+                    "spring.application.name=travel",
+                    "concordat.propagation.accept-unsigned=true",
+                    "concordat.coordinator.urls=" + instance.resolve("/"))
             .withConfiguration(AutoConfigurations.of(
                     ConcordatAutoConfiguration.class,
                     ConcordatClientsAutoConfiguration.class,

@@ -52,7 +52,10 @@ class ClientsAutoConfigurationTest {
             ReactiveHttpClientAutoConfiguration.class);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + ClosedPort.URL)
+            .withPropertyValues(
+                    "spring.application.name=travel",
+                    "concordat.propagation.accept-unsigned=true",
+                    "concordat.coordinator.urls=" + ClosedPort.URL)
             .withConfiguration(STARTER);
 
     @Test
@@ -119,7 +122,10 @@ class ClientsAutoConfigurationTest {
     @Test
     void reactiveServerReportsThatItDoesNotParticipate() {
         new ReactiveWebApplicationContextRunner()
-                .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + ClosedPort.URL)
+                .withPropertyValues(
+                        "spring.application.name=travel",
+                        "concordat.propagation.accept-unsigned=true",
+                        "concordat.coordinator.urls=" + ClosedPort.URL)
                 .withConfiguration(STARTER)
                 .run(context -> assertThat(context).hasSingleBean(ReactiveRefusal.class));
     }

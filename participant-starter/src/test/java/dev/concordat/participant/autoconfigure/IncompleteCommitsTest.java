@@ -41,6 +41,7 @@ class IncompleteCommitsTest {
                         ConcordatAutoConfiguration.class, InitiatorMetricsAutoConfiguration.class))
                 .withPropertyValues(
                         "spring.application.name=travel",
+                        "concordat.propagation.accept-unsigned=true",
                         "concordat.coordinator.urls=" + coordinator.url(),
                         "concordat.await-completion=" + awaitCompletion)
                 .run(context -> {

@@ -25,7 +25,10 @@ import org.springframework.web.client.RestTemplate;
 class ParticipationAutoConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + ClosedPort.URL)
+            .withPropertyValues(
+                    "spring.application.name=travel",
+                    "concordat.propagation.accept-unsigned=true",
+                    "concordat.coordinator.urls=" + ClosedPort.URL)
             .withConfiguration(AutoConfigurations.of(
                     ConcordatAutoConfiguration.class,
                     ParticipationAutoConfiguration.class,

@@ -214,6 +214,7 @@ class RemovedInterceptorsTest {
         new ApplicationContextRunner()
                 .withPropertyValues(
                         "spring.application.name=travel",
+                        "concordat.propagation.accept-unsigned=true",
                         "concordat.coordinator.urls=" + ClosedPort.URL,
                         "concordat.propagation.hosts=" + listed,
                         "concordat.propagation.excluded-hosts=" + excluded)

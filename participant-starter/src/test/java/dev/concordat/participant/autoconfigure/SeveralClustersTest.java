@@ -65,7 +65,10 @@ class SeveralClustersTest {
     private final ApplicationContextRunner one = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(ConcordatAutoConfiguration.class))
             .withPropertyValues(
-                    "spring.application.name=shop", "concordat.cluster-id=a", "concordat.coordinator.urls=" + a.url());
+                    "spring.application.name=shop",
+                    "concordat.cluster-id=a",
+                    "concordat.propagation.accept-unsigned=true",
+                    "concordat.coordinator.urls=" + a.url());
     private final ApplicationContextRunner two =
             one.withPropertyValues("concordat.coordinator.clusters.b.urls=" + b.url());
 

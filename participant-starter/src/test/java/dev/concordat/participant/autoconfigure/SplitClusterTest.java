@@ -27,7 +27,9 @@ class SplitClusterTest {
     private final ApplicationContextRunner service = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(ConcordatAutoConfiguration.class))
             .withPropertyValues(
-                    "spring.application.name=shop", "concordat.coordinator.urls=" + first.url() + "," + second.url());
+                    "spring.application.name=shop",
+                    "concordat.propagation.accept-unsigned=true",
+                    "concordat.coordinator.urls=" + first.url() + "," + second.url());
 
     @AfterEach
     void stop() {

@@ -62,6 +62,7 @@ class NoDatabaseIT {
                             "--server.port=0",
                             "--server.address=127.0.0.1",
                             "--spring.application.name=gateway",
+                            "--concordat.propagation.accept-unsigned=true",
                             "--concordat.coordinator.urls=" + coordinator.url(),
                             "--callee=http://127.0.0.1:" + callee.getAddress().getPort()))
                     .redirectErrorStream(true)

@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.actuator.SecretSanitizer;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
+import dev.concordat.participant.internal.spring.settings.AotSwitches;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.participant.internal.transaction.context.Signatures;
@@ -12,9 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -36,21 +40,35 @@ class SignatureConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static Signatures concordatSignatures(Environment environment) {
+    static Signatures concordatSignatures(Environment environment, ListableBeanFactory beans) {
         SignatureProperties properties = SignatureProperties.read(environment);
         properties.secrets().forEach(SignatureConfiguration::validate);
-        if (properties.secrets().isEmpty()
-                && Stream.of(SECRETS, SECRETS + "[0]").anyMatch(environment::containsProperty)
-                && !TrainingRun.isActive()) {
-            throw new InvalidSettingException(
-                    SECRETS + " is empty, which would accept calls from any client.",
-                    "Give it a value, or remove the property.");
+        if (properties.secrets().isEmpty() && !properties.acceptUnsigned() && hasCoordinators(environment, beans)) {
+            TrainingRun.tolerate(new InvalidSettingException(
+                    SECRETS
+                            + " is not set, so any client of this service could put its request into a transaction, which"
+                            + " undoes its writes and keeps rows locked.",
+                    GENERATE
+                            + " If services without a secret are running, or a proxy removes the Concordat headers from"
+                            + " outside requests, set concordat.propagation.accept-unsigned=true; see"
+                            + " docs/operating/service-security.md."));
         }
         if (!properties.secrets().isEmpty() && properties.acceptUnsigned()) {
             LOG.warn("Unsigned calls are still accepted. Remove concordat.propagation.accept-unsigned once the metric"
                     + " concordat.calls.unsigned has stopped growing");
         }
         return new Signatures(properties.secrets(), properties.acceptUnsigned(), InstantSource.system());
+    }
+
+    /** Without coordinators the starter is idle, as in an application's tests on an embedded database, or fails to start. */
+    private static boolean hasCoordinators(Environment environment, ListableBeanFactory beans) {
+        Binder binder = Binder.get(environment);
+        return !AotSwitches.isProcessing()
+                && (beans.getBeanNamesForType(ConcordatConnectionDetails.class, true, false).length > 0
+                        || Stream.of("concordat.coordinator.urls", "concordat.coordinator.service")
+                                .flatMap(name ->
+                                        binder.bind(name, Bindable.listOf(String.class)).orElseGet(List::of).stream())
+                                .anyMatch(value -> !value.isBlank()));
     }
 
     private static void validate(String secret) {
@@ -73,7 +91,7 @@ class SignatureConfiguration {
                 || (words.size() > 1 && words.stream().anyMatch(word -> word.length() >= MIN_LENGTH));
     }
 
-    /** A coordinator on another machine shows that this is no developer's machine. */
+    /** For a service with {@code accept-unsigned} and no secret. A coordinator on another machine shows that this is no developer's machine. */
     static void warnIfExposed(Signatures signatures, boolean usesDiscovery, List<URI> coordinators) {
         boolean local = !usesDiscovery
                 && coordinators.stream().allMatch(url -> LOOPBACK.matcher(String.valueOf(url.getHost()))

@@ -49,6 +49,7 @@ class AwaitCompletionTest {
                     .withBean(Bookings.class)
                     .withPropertyValues(
                             "spring.application.name=travel",
+                            "concordat.propagation.accept-unsigned=true",
                             "concordat.coordinator.urls=" + coordinator.url(),
                             "concordat.await-completion=" + property)
                     .run(context -> call.accept(context.getBean(Bookings.class)));

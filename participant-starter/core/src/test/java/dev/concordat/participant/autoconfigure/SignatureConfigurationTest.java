@@ -53,9 +53,19 @@ class SignatureConfigurationTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"urls=http://127.0.0.1:1", "urls[0]=http://127.0.0.1:1", "service=concordat"})
+    void serviceWithoutASecretStartsOnlyIfItAcceptsUnsignedCalls(String coordinators) {
+        ApplicationContextRunner service = with("").withPropertyValues("concordat.coordinator." + coordinators);
+
+        service.run(context -> assertThat(context).getFailure().hasMessageContaining("secrets is not set"));
+        service.withPropertyValues("concordat.propagation.accept-unsigned=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
     @Test
-    void emptyVariableDoesNotSwitchTheProtectionOff() {
-        with("").run(context -> assertThat(context).getFailure().hasMessageContaining("is empty"));
+    void applicationWithoutCoordinatorsNeedsNoSecret() {
+        with("").run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

@@ -25,7 +25,9 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.web.client.RestClient;
 
 /** Tests the responses of a bank with the test kit, which plays the caller and the coordinator. */
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
+@SpringBootTest(
+        webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+        properties = "concordat.propagation.accept-unsigned=true")
 @ConcordatTest
 class BankApplicationTest {
 

@@ -38,6 +38,7 @@ class Ledger {
         settings.put("spring.cloud.consul.enabled", "false");
         settings.put("concordat.coordinator.service", "concordat");
         settings.put("concordat.coordinator.token", Coordinators.TOKEN);
+        settings.put("concordat.propagation.secrets", "a-secret-that-only-these-tests-use");
         // The result must not depend on how long an election takes on a busy machine.
         for (String limit : List.of("timeout", "coordinator.decision-budget", "recovery.start-wait")) {
             settings.put("concordat." + limit, "60s");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.Leftovers;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
@@ -63,8 +64,10 @@ final class Sample implements AutoCloseable {
         List<Integer> coordinators = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Integer> polls = List.of(Ports.free(), Ports.free(), Ports.free());
         Map<String, List<String>> extra = Map.of(
+                "bank-a",
+                List.of(Commands.ACCEPT_UNSIGNED),
                 "bank-b",
-                List.of(coordinatorUrls(polls)),
+                List.of(coordinatorUrls(polls), Commands.ACCEPT_UNSIGNED),
                 "transfer",
                 List.of(
                         coordinatorUrls(coordinators),

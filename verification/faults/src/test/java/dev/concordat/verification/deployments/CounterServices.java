@@ -85,6 +85,7 @@ final class CounterServices implements AutoCloseable {
         settings.put(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());
+        settings.put("concordat.propagation.accept-unsigned", "true");
         settings.putAll(extra);
         return ServiceProcess.start(counter.participant(), jar, List.of(), settings, url, leash);
     }

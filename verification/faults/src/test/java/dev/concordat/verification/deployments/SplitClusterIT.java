@@ -45,6 +45,9 @@ class SplitClusterIT {
     private static ApplicationContextRunner serviceWith(String urls) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ClassUtils.resolveClassName(CONFIGURATION, null)))
-                .withPropertyValues("spring.application.name=shop", "concordat.coordinator.urls=" + urls);
+                .withPropertyValues(
+                        "spring.application.name=shop",
+                        "concordat.propagation.accept-unsigned=true",
+                        "concordat.coordinator.urls=" + urls);
     }
 }

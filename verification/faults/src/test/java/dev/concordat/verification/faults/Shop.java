@@ -195,6 +195,7 @@ final class Shop implements AutoCloseable {
         // The service with JPA also has the initiator's bean, which deliberately lacks @Transactional.
         settings.put("concordat.participant.missing-transactional", "allow");
         settings.put("concordat.propagation.secrets", "a-secret-that-only-this-test-uses");
+        settings.put("concordat.propagation.accept-unsigned", "false");
         return settings;
     }
 

@@ -88,6 +88,7 @@ final class ScriptServices implements AutoCloseable {
         settings.put("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.propagation.secrets", SECRET);
+        settings.put("concordat.propagation.accept-unsigned", "false");
         settings.putAll(extra);
         return ServiceProcess.start(
                 database.name() + "-" + port, jar, List.of(), settings, URI.create("http://127.0.0.1:" + port), reaper);

@@ -53,6 +53,7 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
                 SharedServers.shared().coordinator().toString());
         settings.put("concordat.propagation.hosts", url.getHost());
         settings.put("concordat.propagation.secrets", SECRET);
+        settings.put("concordat.propagation.accept-unsigned", "false");
         Path jar = jar(boot, parent.resolve(name));
         return new Service(
                 ServiceProcess.start(name, jar, List.of("-Xmx256m"), settings, url, reaper),

@@ -64,7 +64,8 @@ final class Shop implements AutoCloseable {
     /** Replaces the properties that services get in addition to the guide's settings. */
     void configure(String properties) throws IOException {
         Files.writeString(
-                Files.createDirectories(directory.resolve("config")).resolve("application.properties"), properties);
+                Files.createDirectories(directory.resolve("config")).resolve("application.properties"),
+                properties + "\nconcordat.propagation.accept-unsigned=false");
     }
 
     void compile(String name, String code) throws IOException {

@@ -71,6 +71,7 @@ final class Servers implements AutoCloseable {
         settings.put("logging.level.root", "off");
         settings.put("logging.level.org.springframework.boot", "info");
         settings.put("concordat.coordinator.urls", ClosedPort.URL);
+        settings.put("concordat.propagation.accept-unsigned", "true");
         URI last = URI.create("http://127.0.0.1:" + own.getLast().port());
         return ServiceProcess.start("responses-" + boot, jar(boot), List.of("-Xmx512m"), settings, last, reaper);
     }

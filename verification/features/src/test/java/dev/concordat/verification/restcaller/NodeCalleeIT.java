@@ -90,6 +90,7 @@ class NodeCalleeIT {
         Map<String, String> settings = Applications.settings("node-orders", ORDERS_DATA);
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.propagation.secrets", NodeService.SECRET);
+        settings.put("concordat.propagation.accept-unsigned", "false");
         orders = Applications.start(settings, EntryService.class);
         SERVICES.add(orders);
     }

@@ -315,6 +315,7 @@ class PlainCallerIT {
         settings.put("server.port", String.valueOf(port));
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.propagation.secrets", "0123456789abcdef0123456789abcdef");
+        settings.put("concordat.propagation.accept-unsigned", "false");
         if (!acceptsTickets) {
             settings.put("concordat.propagation.accept-tickets", "false");
             settings.put("concordat.recovery.grace", "10m");

@@ -44,6 +44,7 @@ final class ShopDatabases {
         settings.put("concordat.participant.missing-transactional", "allow");
         settings.put("concordat.participant.requires-new", "independent");
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
+        settings.put("concordat.propagation.accept-unsigned", "true");
         for (String setting : extra) {
             int equals = setting.indexOf('=');
             settings.put(setting.substring(0, equals), setting.substring(equals + 1));

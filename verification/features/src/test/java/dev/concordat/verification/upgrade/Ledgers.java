@@ -78,6 +78,7 @@ final class Ledgers implements AutoCloseable {
                 coordinators.stream().map(URI::toString).collect(Collectors.joining(",")));
         settings.put("concordat.propagation.hosts", url.getHost());
         settings.put("concordat.propagation.secrets", secret);
+        settings.put("concordat.propagation.accept-unsigned", "false");
         settings.put("concordat.outbox.enabled", "true");
         settings.put("spring.main.web-application-type", "servlet");
         settings.put(

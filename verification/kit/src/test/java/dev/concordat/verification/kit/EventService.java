@@ -167,6 +167,7 @@ record EventService(ConfigurableApplicationContext context) implements AutoClose
                         "server.address=127.0.0.1",
                         "server.port=0",
                         "concordat.cluster-id=" + RealCoordinator.CLUSTER,
+                        "concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                         "concordat.coordinator.urls=" + RealCoordinator.URL,
                         "concordat.coordinator.token=" + RealCoordinator.TOKEN)
                 .properties(properties.toArray(String[]::new))

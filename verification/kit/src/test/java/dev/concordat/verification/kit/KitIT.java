@@ -15,6 +15,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
@@ -42,12 +43,16 @@ import org.springframework.web.client.RestClient;
         properties = {
             "server.address=127.0.0.1",
             "concordat.coordinator.urls=not-a-url",
+            "concordat.coordinator.token=${UNSET_TOKEN}",
             "concordat.coordinator.token-file=missing"
         })
 @ConcordatTest
 class KitIT extends Shop.OnPostgres {
 
     private static final String STOCK = "http://localhost/stock";
+
+    @Autowired
+    private Signatures signatures;
 
     @Autowired
     private ConcordatTester concordat;
@@ -253,20 +258,33 @@ class KitIT extends Shop.OnPostgres {
         CallerTransaction transaction = concordat.begin().asConversation();
         transaction.mvc().perform(post("/orders/book"));
 
-        RestClient.create()
-                .post()
-                .uri("http://127.0.0.1:" + port + "/orders/pen")
-                .header(
-                        TransactionHeader.NAME,
-                        "\"" + transaction.id()
-                                + "\";timeout=60000;branch=\"9\";prepare=on-request;rules=single-transaction")
-                .retrieve()
-                .toBodilessEntity();
+        postWithHeader(signatures.sign(TransactionHeader.NAME, unlistedCall(transaction)));
 
         assertThatThrownBy(transaction::commit)
                 .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, e -> assertThat(e.reason())
                         .isEqualTo("lost-call"));
         assertThat(orders.has("book")).isFalse();
+    }
+
+    @Test
+    void kitSuppliesASecretSoThatAnUnsignedCallIsRefused() {
+        CallerTransaction transaction = concordat.begin();
+
+        assertThatThrownBy(() -> postWithHeader(unlistedCall(transaction))).hasMessageContaining("invalid-signature");
+        transaction.commit();
+    }
+
+    private static String unlistedCall(CallerTransaction transaction) {
+        return "\"" + transaction.id() + "\";timeout=60000;branch=\"9\";prepare=on-request;rules=single-transaction";
+    }
+
+    private void postWithHeader(String context) {
+        RestClient.create()
+                .post()
+                .uri("http://127.0.0.1:" + port + "/orders/pen")
+                .header(TransactionHeader.NAME, context)
+                .retrieve()
+                .toBodilessEntity();
     }
 
     @Test

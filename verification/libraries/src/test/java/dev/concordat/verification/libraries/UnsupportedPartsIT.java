@@ -57,7 +57,10 @@ class UnsupportedPartsIT {
                     .filter(name -> !name.startsWith("dev.concordat.participant."))
                     .collect(Collectors.joining(",", "spring.autoconfigure.exclude=", "")))
             .withUserConfiguration(Parts.class)
-            .withPropertyValues("spring.application.name=shop", "concordat.coordinator.urls=" + coordinator.url());
+            .withPropertyValues(
+                    "spring.application.name=shop",
+                    "concordat.propagation.accept-unsigned=true",
+                    "concordat.coordinator.urls=" + coordinator.url());
 
     @Test
     void failureNamesEachBean() {

@@ -55,6 +55,7 @@ class AotIT {
                     "--spring.datasource.url=" + database.url(),
                     "--spring.datasource.username=" + database.user(),
                     "--spring.datasource.password=" + database.password(),
+                    "--concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                     "--concordat.coordinator.urls=" + coordinator.url(),
                     "--concordat.await-completion=20s",
                     "--concordat.outbox.enabled=off",
@@ -82,7 +83,11 @@ class AotIT {
     @Test
     void startsWithADriverButNoDatabase(@TempDir Path directory) throws Exception {
         Build.Exit exit = Build.process(GatewayApplication.class, directory)
-                .run(AOT, "--spring.application.name=gateway", "--concordat.coordinator.urls=" + ClosedPort.URL);
+                .run(
+                        AOT,
+                        "--spring.application.name=gateway",
+                        "--concordat.propagation.secrets=a-secret-that-only-these-tests-use",
+                        "--concordat.coordinator.urls=" + ClosedPort.URL);
 
         assertThat(exit.output()).contains("dataSources=0");
     }

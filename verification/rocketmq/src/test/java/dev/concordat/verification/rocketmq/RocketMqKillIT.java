@@ -106,6 +106,7 @@ class RocketMqKillIT {
                         "--rocketmq.name-server=" + broker.address(),
                         "--rocketmq.producer.send-message-timeout=3000",
                         "--concordat.timeout=5s",
+                        "--concordat.propagation.accept-unsigned=true",
                         "--concordat.coordinator.urls=" + coordinator.url()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

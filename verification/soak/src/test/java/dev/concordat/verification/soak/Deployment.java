@@ -192,6 +192,7 @@ final class Deployment implements AutoCloseable {
                 "--spring.datasource.password=" + database.password(),
                 "--management.endpoints.web.exposure.include=health,prometheus",
                 "--soak.events=" + Files.createFile(eventFile(name)),
+                "--concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                 "--concordat.coordinator.urls="
                         + stack.coordinators().stream()
                                 .map(node -> node.url().toString())

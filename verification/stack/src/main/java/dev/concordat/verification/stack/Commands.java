@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,6 +21,12 @@ public final class Commands {
     private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
     private static final String BANK = "sample-bank/bank/target/concordat-sample-bank.jar";
     private static final String TRANSFER = "sample-bank/transfer/target/concordat-sample-transfer.jar";
+
+    /** For the arguments of a bank whose callers write the context header by hand. */
+    public static final String ACCEPT_UNSIGNED = "--concordat.propagation.accept-unsigned=true";
+
+    /** Shared by all stacks of this JVM, because some tests add an instance to a running stack. */
+    private static final String SECRET = UUID.randomUUID().toString();
 
     private final StackPlan plan;
     private final Path data;
@@ -97,6 +104,7 @@ public final class Commands {
                 "--concordat.participant.name=" + name,
                 "--concordat.participant.url=" + url(name, port),
                 "--concordat.coordinator.urls=" + coordinatorUrls(),
+                "--concordat.propagation.secrets=" + SECRET,
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password()));

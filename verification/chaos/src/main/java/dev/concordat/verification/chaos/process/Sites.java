@@ -1,6 +1,7 @@
 package dev.concordat.verification.chaos.process;
 
 import dev.concordat.verification.chaos.host.FaultControl;
+import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.Site;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
@@ -110,8 +111,11 @@ public final class Sites {
                 "--concordat.max-lifetime=PT24H");
     }
 
+    /** The services have no secret, because a signature expires with a clock jump of five minutes. */
     private List<String> serviceArguments() {
         return List.of(
+                "--concordat.propagation.secrets=",
+                Commands.ACCEPT_UNSIGNED,
                 "--concordat.coordinator.token=" + TOKEN,
                 "--concordat.propagation.hosts=" + callableAddresses().collect(Collectors.joining(",")));
     }

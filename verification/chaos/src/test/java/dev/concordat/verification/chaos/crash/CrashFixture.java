@@ -120,9 +120,12 @@ final class CrashFixture implements AutoCloseable {
             extra.put(node, arguments);
         }
         extra.put("transfer", List.of("--transfer.timeout=PT5S"));
+        extra.put("bank-a", List.of(Commands.ACCEPT_UNSIGNED));
         extra.put(
                 "bank-b",
-                List.of("--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
+                List.of(
+                        Commands.ACCEPT_UNSIGNED,
+                        "--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
         Path repository =
                 Path.of(System.getProperty("crash.repository", "../..")).toAbsolutePath();
         Path logs = temporary(Path.of("target/crash-logs").toAbsolutePath(), "rig-");
@@ -245,7 +248,7 @@ final class CrashFixture implements AutoCloseable {
                 plan.repository(),
                 plan.logs(),
                 plan.ports(),
-                Map.of(name, List.of("--concordat.participant.name=bank-b")));
+                Map.of(name, List.of("--concordat.participant.name=bank-b", Commands.ACCEPT_UNSIGNED)));
         JavaProcess process = new JavaProcess(
                 new Commands(other, directory).bank(name, Ports.free(), stack.bankDatabase(1)),
                 plan.logs().resolve(name + ".log"),

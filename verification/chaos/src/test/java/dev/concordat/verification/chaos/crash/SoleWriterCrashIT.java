@@ -92,6 +92,7 @@ class SoleWriterCrashIT {
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
+                "--concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                 "--concordat.coordinator.urls=" + node.url(),
                 "--concordat.one-phase-commit=" + onePhaseCommit);
         return new JavaProcess(

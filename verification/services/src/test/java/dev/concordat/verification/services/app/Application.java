@@ -82,7 +82,6 @@ public class Application {
                         "spring.threads.virtual.enabled=" + service.has(Setting.VIRTUAL_THREADS),
                         // Plans and scripts begin their local transactions in the method's body.
                         "concordat.participant.missing-transactional=allow",
-                        "concordat.propagation.secrets=a-secret-that-only-these-tests-use",
                         "concordat.one-phase-commit=" + service.has(Setting.ONE_PHASE_COMMIT),
                         "concordat.participant.snapshots=" + service.has(Setting.SNAPSHOTS))
                 .properties(properties)

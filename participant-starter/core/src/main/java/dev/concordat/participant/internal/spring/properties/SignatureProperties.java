@@ -11,9 +11,9 @@ import org.springframework.core.env.Environment;
  * The signatures of calls between services.
  *
  * @param secrets Secrets that the services share, each of at least 32 characters. The first signs calls, and all verify them.
- *     Without one, any client of this service can put its request into a transaction.
- * @param acceptUnsigned Whether a service with secrets still accepts and counts unsigned calls. Use it only while you introduce
- *     the secrets.
+ *     Required, unless accept-unsigned is set.
+ * @param acceptUnsigned Whether a service accepts unsigned calls, and may start without a secret. Use it only while you
+ *     introduce the secrets, or if a proxy removes the Concordat headers from outside requests.
  * @param acceptTickets Whether plain REST callers may put their requests into a transaction that they have begun at the
  *     coordinators.
  */

@@ -1,0 +1,41 @@
+package dev.concordat.test.internal;
+
+import dev.concordat.participant.autoconfigure.ConcordatConnectionDetails;
+import dev.concordat.participant.internal.spring.properties.SignatureProperties;
+import dev.concordat.participant.internal.spring.settings.StarterSettings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Supplies the secret, and each credential whose variable is not set, to an application that gets its coordinator from
+ * connection details: the kit's, or a container's. All such applications of a JVM share the secret, so they can call each other.
+ */
+final class TestCredentials implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+    private static final String SECRET = UUID.randomUUID().toString();
+
+    /** The post-processor runs when all beans are defined, and before the starter's check of the settings. */
+    @Override
+    public void initialize(ConfigurableApplicationContext context) {
+        context.addBeanFactoryPostProcessor(beans -> {
+            if (beans.getBeanNamesForType(ConcordatConnectionDetails.class, true, false).length > 0) {
+                supply(context.getEnvironment());
+            }
+        });
+    }
+
+    private static void supply(ConfigurableEnvironment environment) {
+        Map<String, Object> supplied = new HashMap<>();
+        StarterSettings.findUnsetCredentials(environment).forEach(unset -> supplied.put(unset.key(), SECRET));
+        SignatureProperties signatures = SignatureProperties.read(environment);
+        if (signatures.secrets().isEmpty() && !signatures.acceptUnsigned()) {
+            supplied.put("concordat.propagation.secrets", SECRET);
+        }
+        environment.getPropertySources().addFirst(new MapPropertySource("concordatTestCredentials", supplied));
+    }
+}
