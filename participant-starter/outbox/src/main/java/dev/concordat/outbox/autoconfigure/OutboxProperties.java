@@ -13,15 +13,13 @@ import org.springframework.util.unit.DataSize;
  * @param maxMessageSize Size, including headers, above which a send is rejected.
  * @param pollInterval Interval at which the relay looks for messages when no commit wakes it.
  * @param batchSize Maximum number of messages that the relay reads at a time.
- * @param rocketmq Whether the outbox also stores the sends of RocketMQTemplate beans. Otherwise they leave immediately, with a warning.
  */
 @ConfigurationProperties("concordat.outbox")
 record OutboxProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("1MB") DataSize maxMessageSize,
         @DefaultValue("1s") Duration pollInterval,
-        @DefaultValue("1000") int batchSize,
-        @DefaultValue("false") boolean rocketmq) {
+        @DefaultValue("1000") int batchSize) {
 
     OutboxProperties {
         Assert.isTrue(maxMessageSize.toBytes() > 0, "concordat.outbox.max-message-size must be positive");

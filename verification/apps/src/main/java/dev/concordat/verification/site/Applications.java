@@ -28,7 +28,7 @@ public final class Applications {
 
     private Applications() {}
 
-    /** The recommended settings of a participant that uses the shared coordinator; without a database if that is null. */
+    /** The settings of a participant that uses the shared coordinator; without a database if that is null. */
     public static Map<String, String> settings(String participant, @Nullable Database database) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);

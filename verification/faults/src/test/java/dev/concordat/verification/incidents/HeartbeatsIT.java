@@ -46,7 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HeartbeatsIT {
 
-    /** Exceeds the 5 s of the recommended defaults and the wait for the first report. */
+    /** Exceeds the default of 5 s and the wait for the first report. */
     private static final Duration OUTAGE = Duration.ofSeconds(8);
 
     private final Database orderRows = withItems(SharedServers.shared().createDatabase("heartbeat_orders"));

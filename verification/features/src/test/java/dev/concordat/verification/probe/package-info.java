@@ -4,8 +4,8 @@
  *
  * <p>A plan of {@code ProbeIT} is a tree of local transactions and calls across three services with several databases
  * each, using JPA, JDBC, savepoints, {@code REQUIRES_NEW}, six HTTP clients, {@code flatMap} and callback chains, gRPC,
- * threads, retries, redirects, swallowed exceptions and a faulty proxy. Two services have the recommended settings.
- * The third lacks them and begins every fourth plan, with early prepare unless the plan selects a conversation. The oracle
+ * threads, retries, redirects, swallowed exceptions and a faulty proxy. The third service
+ * begins every fourth plan, with early prepare unless the plan selects a conversation. The oracle
  * then reads every database:
  *
  * <ul>

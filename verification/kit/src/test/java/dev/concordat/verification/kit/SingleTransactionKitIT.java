@@ -47,7 +47,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.context.WebApplicationContext;
 
-/** Tests the kit and the other features with the recommended settings. */
+/** Tests the kit and the other features with the rules of a single transaction. */
 @SpringBootTest
 @ConcordatTest
 @Import({SingleTransactionKitIT.Counter.class, SingleTransactionKitIT.Locker.class})
@@ -144,7 +144,7 @@ class SingleTransactionKitIT {
     }
 
     @Test
-    void theTestsCallsFollowTheSetting() throws Exception {
+    void theTestsCallsFormAConversation() throws Exception {
         CallerTransaction transaction = concordat.begin();
         transaction.mvc().perform(post("/count/a")).andExpect(content().string("1"));
         transaction.mvc().perform(post("/count/b")).andExpect(content().string("2"));
@@ -231,7 +231,7 @@ class SingleTransactionKitIT {
     }
 
     @Test
-    void aSagaIgnoresTheSetting() {
+    void aSagaKeepsItsOwnRules() {
         assertThatThrownBy(() -> global.execute(GlobalTransactionOptions.DEFAULTS.withSaga(), saga -> counter.add("a")))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("@Transactional");

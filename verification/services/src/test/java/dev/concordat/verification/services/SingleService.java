@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 
-/** One service with the recommended settings, its database and a coordinator. */
+/** One service , its database and a coordinator. */
 final class SingleService implements AutoCloseable {
 
     private final Resources resources = new Resources();
