@@ -3,8 +3,10 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.spring.settings.StarterSettings;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -47,7 +50,17 @@ class RemovedSettingsIT {
 
     @Test
     void serviceWithTheLastSetOfDefaultsStartsWithoutAWarning(CapturedOutput output) {
-        RunningNotes.start("app", coordinator, "concordat.defaults=2027-3").close();
+        Logger logger = (Logger) LoggerFactory.getLogger(StarterSettings.class);
+        try {
+            RunningNotes.start(
+                            "app",
+                            coordinator,
+                            "concordat.defaults=2027-3",
+                            "logging.level." + logger.getName() + "=info")
+                    .close();
+        } finally {
+            logger.setLevel(null);
+        }
 
         assertThat(output).containsOnlyOnce("properties=concordat.defaults").doesNotContain("needs attention");
     }

@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.spring.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -10,10 +12,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -28,6 +33,18 @@ import org.springframework.mock.env.MockEnvironment;
 @ExtendWith(OutputCaptureExtension.class)
 class StarterSettingsTest {
 
+    private final Logger logger = (Logger) LoggerFactory.getLogger(StarterSettings.class);
+
+    @BeforeEach
+    void enableLogging() {
+        logger.setLevel(Level.INFO);
+    }
+
+    @AfterEach
+    void resetLogging() {
+        logger.setLevel(null);
+    }
+
     /** The first source has the highest precedence. */
     private static void check(PropertySource<?>... sources) {
         MockEnvironment environment = new MockEnvironment();
@@ -36,24 +53,24 @@ class StarterSettingsTest {
     }
 
     /** Returns the ways to set one property. */
-    private static List<PropertySource<?>> sources(String name, String value) throws IOException {
-        String variable = name.replace('.', '_').toUpperCase(Locale.ROOT);
+    private static List<PropertySource<?>> sources(String property, String value) throws IOException {
+        String variable = property.replace('.', '_').toUpperCase(Locale.ROOT);
         return List.of(
                 new YamlPropertySourceLoader()
-                        .load("yaml", text(name + ": " + value))
+                        .load("yaml", text(property + ": " + value))
                         .get(0),
                 new PropertiesPropertySourceLoader()
-                        .load("properties", text(name + "=" + value + " "))
+                        .load("properties", text(property + "=" + value + " "))
                         .get(0),
-                new MapPropertySource("upper case", Map.of(name.toUpperCase(Locale.ROOT), value)),
-                new MapPropertySource("underscores", Map.of(name.replace('-', '_'), value)),
-                new MapPropertySource("placeholder", Map.of(name, "${unset:" + value + "}")),
+                new MapPropertySource("upper case", Map.of(property.toUpperCase(Locale.ROOT), value)),
+                new MapPropertySource("underscores", Map.of(property.replace('-', '_'), value)),
+                new MapPropertySource("placeholder", Map.of(property, "${unset:" + value + "}")),
                 variables(Map.of(variable.replace("-", ""), " " + value + " ")),
                 variables(Map.of(variable.replace('-', '_'), value)),
                 new PropertySource<>("not enumerable") {
                     @Override
                     public @Nullable Object getProperty(String key) {
-                        return key.equals(name) ? value : null;
+                        return key.equals(property) ? value : null;
                     }
                 });
     }

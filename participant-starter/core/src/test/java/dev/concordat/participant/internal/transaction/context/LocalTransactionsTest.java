@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.mockito.Mockito;
 import org.springframework.transaction.TransactionExecution;
 
 class LocalTransactionsTest {
@@ -151,8 +152,10 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void requiresNewInACallIsIndependentOnlyIfNested() {
-        try (BranchScope.Binding bound = scopeOfCall().bind();
+    void requiresNewInASagasCallIsIndependentOnlyIfNested() {
+        BranchScope call = scopeOfCall();
+        call.extend(Mockito.mock(SagaContext.class));
+        try (BranchScope.Binding bound = call.bind();
                 BranchScope.Binding requests = RequiresNew.mark()) {
             Local entry = begin(manager);
             assertThat(innermost().isIndependent()).isFalse();

@@ -100,9 +100,13 @@ class CoordinatedTransactionTemplateTest {
         assertThat(BranchScope.current()).isEmpty();
     }
 
+    private static GlobalTransactionOptions toleratingIoExceptions() {
+        return GlobalTransactionOptions.DEFAULTS.withRollbackRules(List.of(), List.of(IOException.class));
+    }
+
     @Test
     void commitsOnANoRollbackException() {
-        assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
+        assertThatThrownBy(() -> template.execute(toleratingIoExceptions(), transaction -> {
                     prepare();
                     throw new IOException("checked");
                 }))
@@ -169,7 +173,7 @@ class CoordinatedTransactionTemplateTest {
     @Test
     void noRollbackExceptionInJoinedWorkDoesNotAbort() {
         template.execute(options(Propagation.REQUIRED), outer -> {
-            assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), inner -> {
+            assertThatThrownBy(() -> template.execute(toleratingIoExceptions(), inner -> {
                         throw new IOException("checked");
                     }))
                     .hasMessage("checked");
@@ -258,9 +262,11 @@ class CoordinatedTransactionTemplateTest {
     void mandatoryAndNeverAreEnforced() {
         assertThatThrownBy(() -> template.execute(options(Propagation.MANDATORY), transaction -> "done"))
                 .isInstanceOf(IllegalTransactionStateException.class);
-        template.execute(options(Propagation.REQUIRED), outer -> assertThatThrownBy(
-                        () -> template.execute(options(Propagation.NEVER), transaction -> "done"))
-                .isInstanceOf(IllegalTransactionStateException.class));
+        assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), outer -> assertThatThrownBy(
+                                () -> template.execute(options(Propagation.NEVER), transaction -> "done"))
+                        .isInstanceOf(IllegalTransactionStateException.class)))
+                .isInstanceOf(GlobalTransactionAbortedException.class)
+                .hasMessageContaining("the propagation is NEVER");
     }
 
     @Test
@@ -311,7 +317,7 @@ class CoordinatedTransactionTemplateTest {
             prepare();
             return "done";
         });
-        assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
+        assertThatThrownBy(() -> template.execute(toleratingIoExceptions(), transaction -> {
                     prepare();
                     throw new IOException("checked");
                 }))

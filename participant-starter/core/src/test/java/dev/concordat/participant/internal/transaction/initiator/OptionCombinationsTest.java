@@ -87,7 +87,8 @@ class OptionCombinationsTest {
                             .toList();
                     byOutcome
                             .computeIfAbsent(
-                                    outcome(options(propagation, attributes), scope(state)), key -> new ArrayList<>())
+                                    outcome(options(propagation, state, attributes), scope(state)),
+                                    key -> new ArrayList<>())
                             .add("  " + propagation + " in " + state + " " + attributes + "\n");
                 }
             }
@@ -99,8 +100,14 @@ class OptionCombinationsTest {
         assertThat(GOLDEN).hasContent(actual.toString());
     }
 
-    private static GlobalTransactionOptions options(Propagation propagation, List<String> attributes) {
+    private static GlobalTransactionOptions options(Propagation propagation, String state, List<String> attributes) {
         GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS.withPropagation(propagation);
+        boolean begins = propagation == Propagation.REQUIRES_NEW
+                || (propagation == Propagation.REQUIRED && state.equals("none"));
+        if (begins && List.of("locks", "key").containsAll(attributes)) {
+            // The default would repeat the cases with a conversation.
+            options = options.withPrepare(Prepare.ON_RETURN);
+        }
         for (String attribute : attributes) {
             options = switch (attribute) {
                 case "saga" -> options.withSaga();
