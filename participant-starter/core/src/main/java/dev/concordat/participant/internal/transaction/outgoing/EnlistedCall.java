@@ -144,10 +144,13 @@ public final class EnlistedCall implements OutgoingCall {
         }
         String decision = join(headers.apply(CallDecision.HEADER));
         calleeFailure = CalleeFailure.parse(decision, branch).orElse(null);
-        if (CallDecision.parse(decision, branch).orElse(null) == CallDecision.UNDONE) {
+        CallDecision decided = CallDecision.parse(decision, branch).orElse(null);
+        if (decided == CallDecision.UNDONE) {
             markUndone();
         }
-        if (status < FIRST_ERROR) {
+        // An inner interceptor that retries an error returns the response of another branch, which hides nothing.
+        boolean isOfOtherBranch = decided == null && isPresent(headers.apply(BranchesHeader.NAME)) && hasEnded();
+        if (status < FIRST_ERROR && !isOfOtherBranch) {
             // Before the votes, so that the abort names this cause.
             onSuccessDelivered();
         }
@@ -197,6 +200,10 @@ public final class EnlistedCall implements OutgoingCall {
         return Optional.ofNullable(calleeFailure).flatMap(CalleeFailure::sentence);
     }
 
+    private synchronized boolean hasEnded() {
+        return ended;
+    }
+
     private void markUndone() {
         undone = true;
         scope.branches().calls().markUndone();
@@ -220,7 +227,7 @@ public final class EnlistedCall implements OutgoingCall {
             scope.extensions().forEach(extension -> extension.afterCall(this::callee, header));
             BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
             boolean listsWork = verified.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY);
-            // A refusal that arrives with a success aborts with any settings.
+            // A refusal that arrives with a success aborts.
             succeeded = status < FIRST_ERROR
                     && (!undone || verified.branches().stream().anyMatch(entry -> entry.vote() == Vote.REFUSED));
             if (succeeded) {
