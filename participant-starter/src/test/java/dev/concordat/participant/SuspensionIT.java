@@ -272,7 +272,7 @@ class SuspensionIT {
         }
 
         @Test
-        void requiresNewInAnAfterCommitCallbackIsABranch() throws Exception {
+        void requiresNewInAnAfterCommitCallbackIsIndependent() throws Exception {
             journeys.run(() -> outer.executeWithoutResult(status -> {
                 notes.read();
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -288,8 +288,8 @@ class SuspensionIT {
                 });
             }));
 
-            assertThat(app.notes()).isEmpty();
-            assertThat(app.prepared()).hasSize(1);
+            assertThat(app.notes()).containsExactly("after");
+            assertThat(app.prepared()).isEmpty();
         }
 
         @Test

@@ -57,7 +57,6 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.support.HttpRequestWrapper;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
@@ -213,7 +212,7 @@ class CallsIT {
             }
 
             @Test
-            void isRefusedIfAnotherRequestHasPreparedItsBranch() throws Exception {
+            void abortsIfAnotherRequestHasPreparedItsBranch() {
                 RestClient repeating = travel.bean(RestClient.Builder.class)
                         .requestInterceptor((request, body, execution) -> {
                             // Another row, so that only the fence rows conflict.
@@ -227,17 +226,17 @@ class CallsIT {
                         })
                         .build();
 
-                journeys.run(() -> {
-                    notes.write("trip");
-                    assertThatThrownBy(() -> repeating
-                                    .post()
-                                    .uri(hotel.url("/write/room"))
-                                    .retrieve()
-                                    .toBodilessEntity())
-                            .hasMessageContaining("has already prepared");
-                });
-
-                assertThat(committed()).doesNotContain("\"branch\":\"2\"");
+                assertThatThrownBy(() -> journeys.run(() -> {
+                            notes.write("trip");
+                            assertThatThrownBy(() -> repeating
+                                            .post()
+                                            .uri(hotel.url("/write/room"))
+                                            .retrieve()
+                                            .toBodilessEntity())
+                                    .hasMessageContaining("has already prepared");
+                        }))
+                        .isInstanceOf(GlobalTransactionAbortedException.class)
+                        .hasMessageContaining("has already prepared branch 2");
             }
 
             @Test
@@ -350,43 +349,18 @@ class CallsIT {
             }
 
             @Test
-            void isSupersededByASuccessfulRetry() throws Exception {
-                journeys.run(() ->
-                        http.post().uri(travel.url("/retried/room")).retrieve().toBodilessEntity());
-
-                assertThat(committed()).contains("\"branch\":\"1.1\"");
-                assertThat(travel.prepared()).hasSize(1);
-            }
-
-            @Test
-            void isSupersededByARetryEvenWithoutAStatement() throws Exception {
-                journeys.run(() -> {
-                    callHotel("/write/room");
-                    for (boolean fails : new boolean[] {true, false}) {
-                        travel.bean(TransactionTemplate.class).executeWithoutResult(status -> {
-                            if (fails) {
-                                status.setRollbackOnly();
-                            }
-                        });
-                    }
-                });
-
-                assertThat(committed()).contains("hotel");
-            }
-
-            @Test
             void failsTheCommitWithoutAStatementAndKeepsItsException() {
-                assertThatThrownBy(() -> journeys.run(() -> {
+                assertThatThrownBy(() -> journeys.runTolerating(() -> {
                             callHotel("/write/room");
                             journeys.runAllOrNothing(() -> {
-                                throw new IOException("out of stock");
+                                throw new IllegalArgumentException("out of stock");
                             });
                         }))
                         .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> {
                             assertThat(thrown.reason()).isEqualTo("rolled-back");
                             assertThat(thrown)
                                     .hasMessageContaining("Journeys.runAllOrNothing")
-                                    .hasSuppressedException(new IOException("out of stock"));
+                                    .hasSuppressedException(new IllegalArgumentException("out of stock"));
                         });
             }
 

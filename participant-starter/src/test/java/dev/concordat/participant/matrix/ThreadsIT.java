@@ -716,7 +716,7 @@ class ThreadsIT {
                     .post()
                     .header(
                             "Concordat-Transaction",
-                            "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\";prepare=on-request;rules=single-transaction")
+                            "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\";rules=single-transaction")
                     .retrieve()
                     .toBodilessEntity()
                     .getHeaders()
@@ -728,13 +728,7 @@ class ThreadsIT {
 
         @Test
         void outsideIsRejectedIfALocalTransactionWouldIncludeTheWrite() {
-            global.alone(() -> ledger.writeAround(
-                    "a", () -> assertThatThrownBy(() -> GlobalTransactionContext.outside(() -> ledger.writeBare("b"))
-                                    .run())
-                            .isInstanceOf(IllegalTransactionStateException.class)
-                            .hasMessageContaining("NOT_SUPPORTED")));
-
-            assertThat(matrix.settledRows()).containsExactly("a");
+            ThreadsIT.this.outsideIsRejectedIfALocalTransactionWouldIncludeTheWrite();
         }
 
         @Test

@@ -65,12 +65,18 @@ public class Journeys {
         work.run();
     }
 
-    /** Selects early prepare in {@link #run} and {@link #runInBoth}. Get it from {@link RunningNotes#create}. */
+    /** Selects early prepare in {@link #run}, {@link #runTolerating} and {@link #runInBoth}. Get it from {@link RunningNotes#create}. */
     public static class Early extends Journeys {
 
         @Override
         @GlobalTransactional(name = "journey", timeout = "20s", prepare = Prepare.ON_RETURN)
         public void run(Work work) throws Exception {
+            work.run();
+        }
+
+        @Override
+        @GlobalTransactional(noRollbackFor = IllegalArgumentException.class, prepare = Prepare.ON_RETURN)
+        public void runTolerating(Work work) throws Exception {
             work.run();
         }
 
