@@ -2045,6 +2045,9 @@ components:
         lostUntil:
           type: string
           format: date-time
+        logStartedAt:
+          type: string
+          format: date-time
         cluster:
           type: string
       required:

@@ -54,8 +54,11 @@ final class AbortCommand implements ShellCommand {
     }
 
     private static Result abort(Session session, TransactionId id, String body) {
-        CoordinatorResponse response =
-                session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
+        // The coordinators accept an initiator's abort of some lost transactions, which an operator must not guess.
+        CoordinatorResponse found = session.transactions().transaction(id);
+        CoordinatorResponse response = found.isProblem() && found.slug().equals("outcome-forgotten")
+                ? found
+                : session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
         return response.isProblem()
                 ? new Result(
                         id.value(), false, String.valueOf(response.failure().getMessage()))

@@ -77,8 +77,8 @@ final class TransactionLookup {
         return isLost
                 ? new ClientFailure(
                         "Whether " + id
-                                + " was committed or aborted is lost: the coordinators were restored from a backup"
-                                + " that does not hold its decision",
+                                + " was committed or aborted is lost: it is older than the coordinators' log, or than"
+                                + " their restore from a backup",
                         "The participants' databases show the outcome. For the SQL that completes the remaining"
                                 + " branches, run: " + command)
                 : new ClientFailure(

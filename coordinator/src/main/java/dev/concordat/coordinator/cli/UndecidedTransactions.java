@@ -137,7 +137,7 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                 item.path("holders").valueStream().map(JsonNode::asString).toList());
     }
 
-    /** Returns the transaction if any node lists it, and a restore cannot have lost its decision. */
+    /** Returns the transaction if any node lists it, and its decision cannot have been lost. */
     static Optional<Transaction> find(ClusterClient clusterClient, TransactionId id) {
         return read(clusterClient, ClusterSurvey.of(clusterClient, false)).transactions.stream()
                 .filter(entry -> entry.transaction().equals(id.value()) && !entry.isLost())
@@ -166,7 +166,8 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
         if (!lost.isEmpty()) {
             findings.add(ClusterFinding.warning(
                     "lost",
-                    summary(lost, now) + " A restore from a backup may have lost the decision.",
+                    summary(lost, now)
+                            + " The decision may have been lost, with an earlier log or in a restore from a backup.",
                     NextStep.of(
                             "List the evidence and the SQL that completes them; name the database of every participant:",
                             "lost",

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.cluster;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.LogStart;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.Instant;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader absent while none is known
  * @param lostUntil absent if the cluster was never restored from a backup; otherwise decisions of transactions created up
  *     to then may be lost
+ * @param logStartedAt decisions of older transactions may have been lost with an earlier log; absent if a version before 0.12.0
+ *     created the log
  * @param cluster the cluster id
  */
 record ClusterView(
@@ -23,6 +26,7 @@ record ClusterView(
         List<MemberView> members,
         LogView log,
         @Nullable Instant lostUntil,
+        @Nullable Instant logStartedAt,
         String cluster) {
 
     /**
@@ -47,6 +51,7 @@ record ClusterView(
 
     static ClusterView of(String cluster, LogStatus status, CoordinatorState state) {
         LogTime lostUntil = state.table().lostUntil();
+        LogTime logStart = LogStart.of(state);
         LogStatus.Indices indices = status.indices();
         return new ClusterView(
                 status.node(),
@@ -58,6 +63,7 @@ record ClusterView(
                         .toList(),
                 new LogView(indices.last(), indices.commit(), indices.applied(), indices.snapshot()),
                 lostUntil.equals(LogTime.ZERO) ? null : lostUntil.instant(),
+                logStart.equals(LogTime.ZERO) ? null : logStart.instant(),
                 cluster);
     }
 

@@ -35,10 +35,17 @@ final class NodeAnnouncer implements DisposableBean {
     private final NodeAddress address;
     private final ReplicatedLog log;
     private final NodeUrls urls;
+    private final LogStartRecorder logStart;
     private final FeatureLevelUpgrader levelUpgrader;
     private @Nullable Loop loop;
 
-    NodeAnnouncer(NodeAddress address, ReplicatedLog log, NodeUrls urls, FeatureLevelUpgrader levelUpgrader) {
+    NodeAnnouncer(
+            NodeAddress address,
+            ReplicatedLog log,
+            NodeUrls urls,
+            LogStartRecorder logStart,
+            FeatureLevelUpgrader levelUpgrader) {
+        this.logStart = logStart;
         this.address = address;
         this.log = log;
         this.urls = urls;
@@ -62,6 +69,8 @@ final class NodeAnnouncer implements DisposableBean {
                     status.members().stream().map(LogStatus.Member::node).toList();
             // A non-member must not announce itself: it is not needed, and a removal may have deleted its entry.
             if (members.contains(self.node())) {
+                // Before the announcement, because any member may then raise the level, after which the log decides.
+                logStart.recordIfDue(self.node());
                 urls.announce(self);
                 levelUpgrader.raiseIfSupported();
             }

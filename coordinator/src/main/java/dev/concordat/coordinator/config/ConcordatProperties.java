@@ -74,7 +74,8 @@ public record ConcordatProperties(
      * Creates a new cluster from a backup, in an empty data directory.
      *
      * @param from Backup file to restore into an empty data directory.
-     * @param lostUntil Five minutes after the lost cluster last ran. Defaults to five minutes from now.
+     * @param lostUntil Five minutes after the lost cluster last ran. Defaults to five minutes from now, or to now for a new log
+     *     without a backup.
      */
     public record Restore(@Nullable String from, @Nullable Instant lostUntil) {}
 

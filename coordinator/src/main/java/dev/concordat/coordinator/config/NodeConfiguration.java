@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.cluster.ClusterName;
+import dev.concordat.coordinator.cluster.LogStartRecorder;
 import dev.concordat.coordinator.cluster.NodeAddress;
 import dev.concordat.coordinator.log.raft.ClusterClock;
 import dev.concordat.coordinator.log.raft.NodeIdRenewal;
@@ -8,6 +9,7 @@ import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.rest.AwaitLimit;
 import dev.concordat.coordinator.rest.ClusterId;
+import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.security.AccessRules;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.coordinator.security.RateLimit;
@@ -111,5 +113,10 @@ class NodeConfiguration {
     NodeAddress nodeAddress(
             NodeSettings settings, @Value("${server.address}") String serverAddress, ServerProperties server) {
         return new NodeAddress(settings.node(), settings.url(), serverAddress, Ssl.isEnabled(server.getSsl()));
+    }
+
+    @Bean
+    LogStartRecorder logStartRecorder(Coordinator coordinator, InstantSource clock, ConcordatProperties properties) {
+        return new LogStartRecorder(coordinator, clock, properties.restore().lostUntil());
     }
 }

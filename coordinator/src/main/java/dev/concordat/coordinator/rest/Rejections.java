@@ -73,6 +73,20 @@ final class Rejections {
                                         + ". Check the history, if one is kept, and the data of its participants; for new work,"
                                         + " generate a new id after that time.")
                         .withTransaction(lost.transaction());
+            case Rejection.OlderThanLog older ->
+                Problem.OUTCOME_FORGOTTEN
+                        .because("The transaction's id is older than this cluster's log, which was created at "
+                                + older.start().instant()
+                                + ". An earlier log may have committed or aborted it: finish its branches with the command"
+                                + " lost. If the transaction is new, its initiator's clock is behind.")
+                        .withTransaction(older.transaction());
+            case Rejection.AbortUnproven unproven ->
+                Problem.UNAVAILABLE
+                        .because(
+                                "A vote failed, but the transaction's id is older than this cluster's log, and an earlier"
+                                        + " log may have committed it. Nothing was decided: retry the request, or abort with the"
+                                        + " branch list if no earlier commit request can have reached a coordinator.")
+                        .withTransaction(unproven.transaction());
             case Rejection.IdFromTheFuture future ->
                 Problem.ID_FROM_THE_FUTURE
                         .because(

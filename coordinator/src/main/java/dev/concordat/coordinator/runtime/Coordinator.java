@@ -7,6 +7,7 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.LogStart;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.Resolution;
@@ -105,7 +106,7 @@ public final class Coordinator {
             @Nullable String ticketHash,
             Requester requester) {
         transactionAdmission.admit(id, log.applied());
-        if (log.applied().isLost(id)
+        if (log.applied().isLostInRestore(id)
                 && (!saga || clock.millis() <= log.applied().table().lostUntil().millis())) {
             throw new RecentlyRestoredException(
                     log.applied().table().lostUntil().instant());
@@ -232,6 +233,12 @@ public final class Coordinator {
      */
     public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester requester) {
         transactionAdmission.admitAbort(id, log.applied());
+        if (branches.isEmpty()
+                && LogStart.isPrecededBy(log.applied(), id)
+                && undecided().isInquired(id)) {
+            // An initiator lists the branches that it knows. Any other caller cannot rule out an earlier commit.
+            return new Reply.Rejected(new Rejection.OlderThanLog(id, LogStart.of(log.applied())));
+        }
         // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
         // cluster.
         String cycle = AbortPrefix.DEADLOCK.parse(text).orElse(null);
@@ -267,9 +274,12 @@ public final class Coordinator {
         if (transaction != null) {
             return new Reply.Accepted(transaction, false);
         }
-        if (state.isLost(id)) {
+        if (state.isLostInRestore(id)) {
             return new Reply.Rejected(
                     new Rejection.OutcomeLost(id, state.table().lostUntil()));
+        }
+        if (LogStart.isPrecededBy(state, id)) {
+            return new Reply.Rejected(new Rejection.OlderThanLog(id, LogStart.of(state)));
         }
         Duration age = Duration.ofMillis(wallMillis - id.createdAtMillis());
         boolean tooOld = state.isForgotten(id) || age.compareTo(state.policy().maxLifetime()) > 0;
@@ -282,6 +292,10 @@ public final class Coordinator {
 
     /** Returns the outcomes in the order of the inquiries. */
     public List<Outcome> outcomes(List<BranchInquiry> branchInquiries) {
+        if (LogStart.isDue(log.applied())) {
+            // Until the log has its start, an old id would count as forgotten.
+            log.requireLevel(FeatureLevels.FLOOR);
+        }
         return inquiryFlow.resolve(branchInquiries);
     }
 

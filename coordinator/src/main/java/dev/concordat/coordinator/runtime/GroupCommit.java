@@ -5,9 +5,10 @@ import dev.concordat.coordinator.log.LogIndeterminateException;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.NewWork;
 import dev.concordat.coordinator.log.ReplicatedLog;
-import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.LogStart;
+import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,9 +160,14 @@ public final class GroupCommit implements Proposer {
     private CompletableFuture<Reply> enqueue(Command command) {
         // S18: every command passes here, so no member receives one that it cannot read.
         int requiredLevel = FeatureLevels.neededBy(command);
-        ClusterNodes nodes = log.applied().nodes();
-        if (requiredLevel > nodes.level()) {
-            return CompletableFuture.failedFuture(new LevelTooLowException(requiredLevel, nodes));
+        CoordinatorState state = log.applied();
+        if (requiredLevel > state.nodes().level()) {
+            return CompletableFuture.failedFuture(new LevelTooLowException(requiredLevel, state.nodes()));
+        }
+        // I14: a state at the floor has the log's start, which is recorded before the level rises.
+        Rejection refusal = LogStart.refusalOf(state, command);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(new Reply.Rejected(refusal));
         }
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         if (!queue.offer(new QueuedCommand(command, reply, System.nanoTime()))) {

@@ -1,16 +1,26 @@
 package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.LogStart;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.Outcome;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves inquiries about in-doubt branches by executing the steps of an {@link InquiryPlan} on the calling thread. */
 final class InquiryFlow {
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(InquiryFlow.class);
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+
+    private final AtomicLong nextReport = new AtomicLong();
     private final LogAccess log;
     private final Proposer proposer;
     private final InstantSource clock;
@@ -43,6 +53,7 @@ final class InquiryFlow {
                 case InquiryPlan.Step.Respond respond -> {
                     undecided.record(inquiries, respond.outcomes());
                     unlisted.record(inquiries, log.applied());
+                    reportLost(inquiries);
                     return respond.outcomes();
                 }
                 case InquiryPlan.Step.Read read -> step = plan.onRead(log.read(), clock.millis());
@@ -53,6 +64,28 @@ final class InquiryFlow {
                 case InquiryPlan.Step.Propose propose -> step = plan.onReplies(submitAll(propose.commands()));
             }
         }
+    }
+
+    private void reportLost(List<BranchInquiry> inquiries) {
+        CoordinatorState state = log.applied();
+        inquiries.stream()
+                .filter(inquiry -> inquiry.expired() && LogStart.isPrecededBy(state, inquiry.transaction()))
+                .findFirst()
+                .filter(inquiry -> isReportDue())
+                .ifPresent(inquiry -> LOGGER.atError()
+                        .addKeyValue("transaction", inquiry.transaction())
+                        .addKeyValue("participant", inquiry.participant())
+                        .addKeyValue("log-started-at", LogStart.of(state).instant())
+                        .log(
+                                "A prepared branch is older than this cluster's log, so an earlier log may have committed it."
+                                        + " It keeps its locks. Start the coordinators with their previous concordat.data-dir, or"
+                                        + " finish it with the command lost"));
+    }
+
+    private boolean isReportDue() {
+        long now = clock.millis();
+        long due = nextReport.get();
+        return now >= due && nextReport.compareAndSet(due, now + REPORT_INTERVAL.toMillis());
     }
 
     private List<Optional<Reply>> submitAll(List<Command> commands) {

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.transaction.LogStart;
 import dev.concordat.protocol.ParticipantName;
 
 /** Names in the instance directory that are reserved, and not available to participants. */
@@ -11,6 +12,6 @@ public final class ReservedNames {
     private ReservedNames() {}
 
     public static boolean contains(ParticipantName name) {
-        return name.equals(REMOVED_NODES);
+        return name.equals(REMOVED_NODES) || name.equals(LogStart.NAME);
     }
 }

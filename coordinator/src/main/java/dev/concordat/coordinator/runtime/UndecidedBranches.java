@@ -64,7 +64,7 @@ public final class UndecidedBranches {
     /**
      * A transaction without a decision.
      *
-     * @param status {@code unknown} (not in the log), {@code active} (begun), or {@code lost} (a restore may have lost its decision)
+     * @param status {@code unknown} (not in the log), {@code active} (begun), or {@code lost} (its decision may have been lost)
      * @param initiator the service that began it, if an instance has reported that
      * @param name its name, as reported or as given at the begin. A starter's default is the name of the method
      * @param holders the instances that hold it open, each as {@code participant/instance}
@@ -100,7 +100,7 @@ public final class UndecidedBranches {
         for (int i = 0; i < inquiries.size(); i++) {
             BranchInquiry inquiry = inquiries.get(i);
             Key key = new Key(inquiry.transaction(), inquiry.branch(), inquiry.participant());
-            if (outcomes.get(i) != Outcome.PENDING || isStep(key)) {
+            if (outcomes.get(i) != Outcome.PENDING || isStep(key) || isAboutFenceRow(inquiry, now)) {
                 lastInquiries.remove(key);
             } else if (lastInquiries.size() < CAPACITY || lastInquiries.containsKey(key)) {
                 lastInquiries.put(key, now);
@@ -111,6 +111,16 @@ public final class UndecidedBranches {
     /** Records the open transactions of one instance, in place of its previous report. */
     public synchronized void record(OpenReport report) {
         reports.record(report, clock.instant());
+    }
+
+    /** A purge inquires about finished branches, which stay pending if they are lost. An open branch of that age has expired. */
+    private boolean isAboutFenceRow(BranchInquiry inquiry, Instant now) {
+        CoordinatorState applied = state.get();
+        return !inquiry.expired()
+                && inquiry.transaction()
+                        .createdAt()
+                        .isBefore(now.minus(applied.policy().maxLifetime()))
+                && applied.isLost(inquiry.transaction());
     }
 
     /** A step holds no locks, and is expected to wait for as long as its saga runs. */
@@ -157,6 +167,11 @@ public final class UndecidedBranches {
     /** Returns the oldest transaction that a participant inquires about. */
     public Optional<TransactionId> oldestInquired() {
         return current(state.get()).stream().map(Key::transaction).min(Comparator.naturalOrder());
+    }
+
+    /** Whether a participant inquires about a branch of the transaction. */
+    boolean isInquired(TransactionId id) {
+        return current(state.get()).stream().anyMatch(key -> key.transaction().equals(id));
     }
 
     private synchronized Map<TransactionId, List<OpenReport.OpenTransaction>> reported() {

@@ -93,11 +93,16 @@ public record CoordinatorState(
 
     /** Whether the id counts as forgotten: too old, unknown, and not {@linkplain #isLost lost}. */
     public boolean isForgotten(TransactionId id) {
-        return table.find(id) == null && isClosed(id) && !table.mayBeLost(id);
+        return table.find(id) == null && isClosed(id) && !isLost(id);
+    }
+
+    /** Whether the id is unknown and its decision may have been lost, in a restore or with an earlier log. */
+    public boolean isLost(TransactionId id) {
+        return isLostInRestore(id) || LogStart.isPrecededBy(this, id);
     }
 
     /** Whether the id is unknown and a restore may have lost its decision. */
-    public boolean isLost(TransactionId id) {
+    public boolean isLostInRestore(TransactionId id) {
         return table.find(id) == null && table.mayBeLost(id);
     }
 

@@ -55,6 +55,7 @@ class NodeAnnouncerTest {
                 new NodeAddress("n1", null, "localhost", false),
                 unavailable,
                 new NodeUrls(coordinator),
+                new LogStartRecorder(coordinator, clock, null),
                 new FeatureLevelUpgrader(unavailable, coordinator));
     }
 

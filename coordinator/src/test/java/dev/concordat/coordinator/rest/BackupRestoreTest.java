@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,37 @@ class BackupRestoreTest {
         try (RunningNode node = RunningNode.start(restored, arguments)) {
             assertThat(node.get(path(committed)).text("decision")).isEqualTo("commit");
             assertThat(node.get(path(later)).status()).isEqualTo(410);
+        }
+    }
+
+    @Test
+    void aNewLogPresumesNothingAboutOlderIdsButAcceptsAnInitiatorWhoseClockIsBehind() {
+        Path data = directory.resolve("new");
+        long before = System.currentTimeMillis();
+        TransactionId recent;
+        try (RunningNode node = RunningNode.start(data)) {
+            recent = node.idAt(before - 1_000);
+            TransactionId older = node.idAt(before - Duration.ofMinutes(6).toMillis());
+            TransactionId ancient = node.idAt(before - Duration.ofDays(400).toMillis());
+            for (TransactionId lost : List.of(recent, older, ancient)) {
+                assertThat(outcome(node, lost)).isEqualTo("pending");
+                assertThat(node.get(path(lost)).text("detail"))
+                        .contains("older than this cluster's log", "command lost");
+                assertThat(node.post(path(lost) + "/abort", "{}").status()).isEqualTo(410);
+            }
+            assertThat(commit(node, older).status()).isEqualTo(410);
+
+            assertThat(commit(node, node.idAt(before - 60_000)).status()).isEqualTo(200);
+            assertThat(node.post(path(node.idAt(before - 60_000)) + "/abort", "{}")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(outcome(node, node.newId())).isEqualTo("abort");
+            assertThat(node.get("/v1/participants").json().toString()).doesNotContain("log-start");
+            before = System.currentTimeMillis();
+        }
+        try (RunningNode node = RunningNode.start(data)) {
+            assertThat(outcome(node, recent)).isEqualTo("pending");
+            assertThat(outcome(node, node.idAt(before))).isEqualTo("abort");
         }
     }
 

@@ -47,7 +47,8 @@ class OperatorShellTest {
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(directory.resolve("data"), "--concordat.security.operator-token=0perator");
+        node = RunningNode.start(
+                directory.resolve("data"), "--concordat.security.operator-token=0perator", RunningNode.OLD_LOG);
     }
 
     @AfterAll

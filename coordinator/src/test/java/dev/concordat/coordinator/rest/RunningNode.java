@@ -53,6 +53,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** A coordinator on a free port with its own log, which tests call over HTTP like any client. Its responses must match the API description. */
 final class RunningNode implements AutoCloseable {
 
+    /** Makes a new log count as an old one, for tests with backdated ids. */
+    static final String OLD_LOG = "--concordat.restore.lost-until=2020-01-01T00:00:00Z";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final ApiSchemas SCHEMAS = ApiSchemas.checkedIn();

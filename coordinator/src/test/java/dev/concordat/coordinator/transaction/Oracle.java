@@ -153,6 +153,8 @@ public final class Oracle {
                         recordReported(id, already.transaction().decision());
                     case Rejection.OutcomeForgotten ignored -> forget(id);
                     case Rejection.OutcomeLost ignored -> lost(id);
+                    case Rejection.OlderThanLog refusal -> throw new AssertionError("never applied: " + refusal);
+                    case Rejection.AbortUnproven refusal -> throw new AssertionError("never applied: " + refusal);
                     case Rejection.TransactionUnknown ignored -> checkUnknown(id);
                     case Rejection.IdFromTheFuture ignored -> checkUnknown(id);
                     case Rejection.VotesMissing ignored -> checkNotReported(id);

@@ -32,7 +32,7 @@ public final class Audit {
     /** The name of the audit command. */
     public static final String COMMAND = "audit";
 
-    /** The name of the command that lists the decisions lost in a restore. */
+    /** The name of the command that lists the lost decisions. */
     public static final String LOST = "lost";
 
     /** The name of the command that checks whether a cluster has finished draining. */
@@ -129,7 +129,7 @@ public final class Audit {
         return new AuditResult(first, findings, urls(), Invocation.current(target.urls()));
     }
 
-    /** Lists the prepared branches whose decision a restore has lost, the evidence, and the SQL that completes them. */
+    /** Lists the prepared branches whose decision is lost, the evidence, and the SQL that completes them. */
     private int lost() {
         EvidenceCollector collector =
                 collector(requireSingle(ClusterTargets.group(options.targets(), secrets.token())));

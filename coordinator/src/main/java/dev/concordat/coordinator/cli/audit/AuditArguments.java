@@ -106,7 +106,7 @@ abstract sealed class AuditArguments {
     @Command(
             name = Audit.LOST,
             description = {
-                "after a restore: list prepared branches whose decision was lost, the evidence, and the SQL to run",
+                "after a restore or a lost log: list prepared branches whose decision was lost, the evidence, and the SQL to run",
                 "Read-only. Name the database of every participant."
             },
             footer = {

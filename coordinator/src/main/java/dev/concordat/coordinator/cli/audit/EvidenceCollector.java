@@ -95,16 +95,13 @@ final class EvidenceCollector {
         return evidence(readings, statuses, participantDatabases.merge(ParticipantDatabases.of(readings)), false);
     }
 
-    /**
-     * Returns the time up to which a restore may have lost decisions, as of the last pass; null if there was no
-     * restore.
-     */
+    /** Returns the time up to which decisions may have been lost, as of the last pass; null if there is none. */
     @Nullable
     Instant lostUntil() {
         return lostUntil;
     }
 
-    /** Reads the prepared transactions whose decision a restore lost, with all their fence rows regardless of age. */
+    /** Reads the prepared transactions whose decision is lost, with all their fence rows regardless of age. */
     Evidence collectLost() {
         lostUntil = clusterClient.lostUntil();
         List<DatabaseReading> readings = lostUntil == null ? List.of() : readDatabases(new TreeSet<>());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reports each transaction whose decision a restore has lost, with the SQL that completes it. */
+/** Reports each transaction whose decision is lost, with the SQL that completes it. */
 final class LostReport {
 
     private final Evidence evidence;
@@ -30,7 +30,7 @@ final class LostReport {
     /**
      * Creates the report.
      *
-     * @param lostUntil null if the cluster was never restored
+     * @param lostUntil null if no decision can have been lost
      * @param urls the database URLs, in a form that is safe to print
      * @param listed the branch lists from the initiators' logs
      */
@@ -63,10 +63,10 @@ final class LostReport {
 
     private String lossesText() {
         if (lostUntil == null) {
-            return "The cluster was never restored from a backup: nothing is lost.\n";
+            return "The cluster was never restored from a backup, and its log has no recorded start: nothing is lost.\n";
         }
-        String intro = "The cluster was restored. For transactions created up to " + lostUntil
-                + " that are not in the backup, no outcome is presumed. ";
+        String intro = "The cluster has a new or restored log. For unknown transactions created up to " + lostUntil
+                + ", no outcome is presumed. ";
         if (losses.isEmpty()) {
             return Paragraph.of(intro + "None of them is prepared in " + databases() + ".", "");
         }

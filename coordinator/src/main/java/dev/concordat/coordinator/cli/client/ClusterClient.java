@@ -14,6 +14,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -73,11 +75,15 @@ public final class ClusterClient {
         return urls;
     }
 
-    /** Returns the time up to which a restore may have lost decisions; null if the cluster was never restored. */
+    /** Returns the time up to which decisions may have been lost, in a restore or with an earlier log; null if there is none. */
     public @Nullable Instant lostUntil() {
         CoordinatorResponse response = get("v1/cluster", "members");
-        String time = response.result().path("lostUntil").asString("");
-        return time.isEmpty() ? null : Instant.parse(time);
+        return Stream.of("lostUntil", "logStartedAt")
+                .map(field -> response.result().path(field).asString(""))
+                .filter(time -> !time.isEmpty())
+                .map(Instant::parse)
+                .max(Comparator.naturalOrder())
+                .orElse(null);
     }
 
     /**

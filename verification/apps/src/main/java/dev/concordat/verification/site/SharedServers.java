@@ -39,13 +39,18 @@ public final class SharedServers {
     private SharedServers() {
         try {
             Path data = Files.createTempDirectory("concordat-site-");
-            this.coordinator = loneCoordinator("coordinator", data, ProcessReaper.start(data));
+            // Tests backdate ids, which only a log of that age can have forgotten.
+            this.coordinator = loneCoordinator(
+                    "coordinator",
+                    data,
+                    ProcessReaper.start(data),
+                    "--concordat.restore.lost-until=2020-01-01T00:00:00Z");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         coordinator.start();
-        // The tests open many pools, and their data need not survive a power failure.
-        execute(postgres.admin(), "alter system set max_connections = 400", "alter system set fsync = off");
+        // The tests open many pools.
+        execute(postgres.admin(), "alter system set max_connections = 400");
         postgres.stop();
         postgres.restart();
         coordinator.awaitReady();
@@ -65,8 +70,9 @@ public final class SharedServers {
     }
 
     /** Returns a coordinator that is a cluster of one, not yet started. */
-    public static JavaProcess loneCoordinator(String name, Path data, ProcessReaper leash) {
-        CoordinatorNode node = CoordinatorNode.single(name, data.resolve("log")).withOwnUrl();
+    public static JavaProcess loneCoordinator(String name, Path data, ProcessReaper leash, String... arguments) {
+        CoordinatorNode node =
+                CoordinatorNode.single(name, data.resolve("log")).withOwnUrl().with(arguments);
         return launcher().process(node, Path.of("target/site-logs", name + ".log"), leash);
     }
 

@@ -36,7 +36,6 @@ import tools.jackson.databind.json.JsonMapper;
 class ProbeClustersIT {
 
     private static final int RUNS = Integer.getInteger("probe.clusters.runs", 20);
-    private static final int EXIT_VIOLATIONS = 3;
     private static final String CLUSTERS = "concordat.coordinator.clusters.";
 
     private final Map<String, URI> clusters =
@@ -70,14 +69,9 @@ class ProbeClustersIT {
                 assertThat(deciding).doesNotContain("b");
 
                 command(bed, data, 0, "drained", "--quiet=0s", "--coordinator=" + b.url());
-                String audit = command(
-                        bed, data, EXIT_VIOLATIONS, "audit", "--settle=1s", "--coordinator=" + b.url() + "," + c.url());
+                String audit =
+                        command(bed, data, 0, "audit", "--settle=1s", "--coordinator=" + b.url() + "," + c.url());
                 assertThat(audit).contains("cluster b, ", "cluster c, ");
-                // The shared server runs without fsync, which must be the only reason for the exit code.
-                assertThat(audit.lines().filter(line -> line.matches("(VIOLATION|WARNING) .*")))
-                        .as(audit)
-                        .isNotEmpty()
-                        .allMatch(line -> line.startsWith("VIOLATION  fsync-off"));
             }
         }
     }

@@ -29,8 +29,8 @@ final class InDoubtClassifier {
                         branch,
                         new Description(
                                         state(branch)
-                                                + ", and its decision, if any, is lost: the coordinators were restored from a"
-                                                + " backup, and presume no outcome for transactions created up to "
+                                                + ", and its decision, if any, is lost: the coordinators have a new or restored"
+                                                + " log, and presume no outcome for transactions created up to "
                                                 + lost.until() + details(branch) + ".",
                                         "It must be completed manually. List the lost transactions, the evidence and the SQL,"
                                                 + " with the same --database:")

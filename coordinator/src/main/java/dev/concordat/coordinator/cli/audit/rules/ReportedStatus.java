@@ -16,7 +16,7 @@ public sealed interface ReportedStatus {
     record Forgotten() implements ReportedStatus {}
 
     /**
-     * Its decision may have been lost in a restore, which implies neither commit nor abort (410).
+     * Its decision may have been lost in a restore or with an earlier log, which implies neither commit nor abort (410).
      *
      * @param until no outcome is presumed for transactions created up to this time
      */

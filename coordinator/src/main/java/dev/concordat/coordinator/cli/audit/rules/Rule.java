@@ -39,7 +39,7 @@ public enum Rule {
     IN_DOUBT_UNKNOWN,
     /** Prepared, and the coordinators have forgotten the transaction. */
     IN_DOUBT_FORGOTTEN,
-    /** Prepared, and its decision may have been lost in a restore. */
+    /** Prepared, and its decision may have been lost in a restore or with an earlier log. */
     IN_DOUBT_LOST,
     /** Prepared by another cluster. */
     FOREIGN_CLUSTER,

@@ -17,6 +17,9 @@ public final class ClusterStateClient {
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
 
+    /** For an id that is older than the cluster's log, because this clock is behind. */
+    private static final int GONE = 410;
+
     private final CoordinatorTransport transport;
 
     ClusterStateClient(CoordinatorTransport transport) {
@@ -51,6 +54,6 @@ public final class ClusterStateClient {
         TransactionId unknown = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
         return transport.send("GET", "/v1/transactions/" + unknown, null, budget)
                         instanceof RequestResult.Responded response
-                && response.status() == NOT_FOUND;
+                && (response.status() == NOT_FOUND || response.status() == GONE);
     }
 }
