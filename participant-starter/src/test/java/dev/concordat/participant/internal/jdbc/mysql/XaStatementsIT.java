@@ -30,14 +30,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
@@ -210,23 +207,25 @@ class XaStatementsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {5, 64})
-    @ExtendWith(OutputCaptureExtension.class)
-    void writeToATableThatGhOstMigratesIsLoggedOnce(int nameLength, CapturedOutput output) {
+    @CsvSource({"5, _%s_ghc", "64, _%.59s_ghc", "6, _%s_chkpnt"})
+    void writeIsRefusedWhileAReaderOfTheBinaryLogMigratesItsTable(int nameLength, String pattern) {
         String table = "t".repeat(nameLength);
+        String workingTable = pattern.formatted(table);
         fixture.plain.execute("create table " + table + " (i int)");
-        fixture.plain.execute("create table _%.59s_ghc (i int)".formatted(table));
+        fixture.plain.execute("create table " + workingTable + " (i int)");
+        Runnable write = () -> fixture.jdbc.update("insert into " + table + " values (1)");
 
-        fixture.branch(key, () -> {
-            fixture.write("not migrated");
-            fixture.jdbc.update("insert into " + table + " values (1)");
-            fixture.jdbc.update("insert into " + fixture.database.name() + "." + table + " values (2)");
-        });
+        assertThatThrownBy(() -> fixture.branch(key, write))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContainingAll(workingTable, "pt-online-schema-change");
 
-        assertThat(output.getAll().lines().filter(line -> line.contains("gh-ost")))
-                .singleElement()
-                .asString()
-                .contains("WARN", "pt-online-schema-change", "table=" + table);
+        // The working table of pt-online-schema-change.
+        fixture.plain.execute("rename table " + workingTable + " to _%.59s_new".formatted(table));
+        BranchKey next = newKey("1");
+        fixture.branch(next, write);
+        assertThat(fixture.send(Order.COMMIT, next)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.plain.queryForList("select i from " + table, Integer.class))
+                .containsExactly(1);
     }
 
     private void createRoutines() {

@@ -64,6 +64,15 @@ final class MySqlRefusals {
                         + ", so a write to it could not be rolled back. " + INNODB);
     }
 
+    static BranchRefusedException underMigration(BranchKey key, String table, String workingTable) {
+        return Guards.refuse(
+                key.transaction(),
+                "gh-ost or Spirit is migrating the table " + table
+                        + ", and would make the writes of aborted branches permanent."
+                        + " Cancel the migration, drop its tables, including " + workingTable
+                        + ", and use pt-online-schema-change");
+    }
+
     static BranchRefusedException unknownDriver(BranchKey key) {
         return Guards.refuse(
                 key.transaction(),
