@@ -21,6 +21,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -184,6 +185,27 @@ class XaSessionProfileIT {
         assertThatThrownBy(() -> call("2", connection -> write(connection, "b")))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("sent to the schema " + OWN + ", but");
+    }
+
+    /** Connector/J alone runs a statement in the database of its creation, and MariaDB's driver in the current one. */
+    @Test
+    void statementThatWasPreparedBeforeSetCatalogNeverWritesWhereTheDriverWouldNot() throws SQLException {
+        call("1", connection -> {
+            connection.setAutoCommit(true);
+            try (PreparedStatement earlier =
+                    connection.prepareStatement("insert into note (text) values ('earlier')")) {
+                connection.setCatalog(OWN);
+                earlier.executeUpdate();
+                connection.setCatalog(TENANT);
+                write(connection, "later");
+                if (driver == MySqlDriver.MYSQL) {
+                    assertThatThrownBy(earlier::executeUpdate).hasMessageContaining("again after setCatalog");
+                } else {
+                    assertThat(earlier.executeUpdate()).isOne();
+                }
+            }
+            connection.setAutoCommit(false);
+        });
     }
 
     @Test

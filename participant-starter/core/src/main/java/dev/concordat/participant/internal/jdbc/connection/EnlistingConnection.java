@@ -33,6 +33,7 @@ import org.springframework.jdbc.datasource.ConnectionProxy;
  */
 public final class EnlistingConnection extends InterceptingConnection implements ConnectionProxy {
 
+    private final SessionGuard guard;
     private final TargetConnection target;
     private final IndependentTransactionDetector detector;
     private final ConnectionTransaction transaction;
@@ -51,7 +52,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     }
 
     EnlistingConnection(Connection delegate, BranchEnlistment enlistment, Replacements replacements) {
-        SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment.dialects(), this::isEnlisted);
+        this.guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment.dialects(), this::isEnlisted);
         this.target = new TargetConnection(
                 guard,
                 enlistment,
@@ -362,13 +363,14 @@ public final class EnlistingConnection extends InterceptingConnection implements
     }
 
     /** Returns the recipe of a new statement that may have to move to another connection, and otherwise null. */
-    private @Nullable StatementRecipe recipeOf(Statement statement, StatementFactory<?> factory) {
+    private @Nullable StatementRecipe recipeOf(Statement statement, StatementFactory<?> factory) throws SQLException {
         if (BranchScope.current()
                 .filter(scope -> scope.rules().joinsEveryStatement())
                 .isEmpty()) {
             return null;
         }
         target.use().onOpen(statement);
-        return new StatementRecipe(factory);
+        return new StatementRecipe(
+                guard.driver().bindsStatementsToDatabase() ? DatabaseBoundFactory.of(factory, target) : factory);
     }
 }

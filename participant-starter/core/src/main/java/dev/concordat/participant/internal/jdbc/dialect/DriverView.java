@@ -34,6 +34,11 @@ public interface DriverView {
     /** Whether the statement executes in this session; true if that cannot be determined. */
     boolean isSessionOf(Statement statement);
 
+    /** Whether a statement keeps running in the database that was current when it was created. */
+    default boolean bindsStatementsToDatabase() {
+        return false;
+    }
+
     /** Returns the server's id of this session, which has that metadata. */
     default long sessionId(ConnectionMetadata session) {
         return session.backend();

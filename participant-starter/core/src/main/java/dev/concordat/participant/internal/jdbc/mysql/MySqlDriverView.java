@@ -57,6 +57,11 @@ final class MySqlDriverView implements DriverView {
         return id;
     }
 
+    @Override
+    public boolean bindsStatementsToDatabase() {
+        return physical != null && physical.bindsStatementsToDatabase();
+    }
+
     boolean replaysTransactions() {
         return physical != null && physical.replaysTransactions();
     }

@@ -36,6 +36,11 @@ interface PhysicalConnection {
     /** Returns what {@link Connection#setReadOnly} has set. */
     boolean isReadOnly() throws SQLException;
 
+    /** Whether a statement keeps running in the database that was current when it was created. */
+    default boolean bindsStatementsToDatabase() {
+        return false;
+    }
+
     /** Whether the driver repeats an open transaction in a new session after it has lost the old one. */
     default boolean replaysTransactions() {
         return false;
@@ -134,6 +139,11 @@ interface PhysicalConnection {
                 throw new SQLException("The connection is closed", "08003");
             }
             return new ConnectorJ(driver, session, session.getThreadId());
+        }
+
+        @Override
+        public boolean bindsStatementsToDatabase() {
+            return true;
         }
 
         @Override
