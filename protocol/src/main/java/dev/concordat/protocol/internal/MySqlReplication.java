@@ -35,9 +35,11 @@ public record MySqlReplication(Map<String, String> values, boolean listsReplicas
             return semisynchronousRisks(prefix, prefix + (legacyNames ? "wait_no_slave" : "wait_no_replica"));
         }
         return listsReplicas || number("slaves_connected") > 0 || number(prefix + "clients") > 0
-                ? List.of(new ReplicationRisk(
-                        "the server has replicas, but " + prefix + "enabled is not ON, so they are asynchronous",
-                        "Enable semisynchronous replication on the primary and on every replica that may be promoted."))
+                ? List.of(
+                        new ReplicationRisk(
+                                "the server has replicas, but " + prefix
+                                        + "enabled is not ON, so they are asynchronous",
+                                "Enable semisynchronous replication on the primary and on every replica that may be promoted. Other readers of the binary log, such as backups, count as replicas too."))
                 : List.of();
     }
 
@@ -67,7 +69,8 @@ public record MySqlReplication(Map<String, String> values, boolean listsReplicas
         if (hasValue("binlog_format", "STATEMENT")) {
             risks.add(new ReplicationRisk(
                     "binlog_format is STATEMENT, with which prepared branches can block a replica",
-                    "Set binlog_format=ROW."));
+                    "Set binlog_format=ROW.",
+                    false));
         }
         return risks;
     }

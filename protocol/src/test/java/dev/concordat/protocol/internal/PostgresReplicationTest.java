@@ -2,6 +2,7 @@ package dev.concordat.protocol.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,7 +12,7 @@ class PostgresReplicationTest {
     @ParameterizedTest
     @CsvSource({"'', on, false", "'', off, false", "*, on, true", "*, remote_write, true", "s1, remote_apply, false"})
     void acceptsASingleServerAndSynchronousReplication(String names, String level, boolean standbys) {
-        assertThat(PostgresReplication.diagnose(names, level, standbys)).isEmpty();
+        assertThat(PostgresReplication.diagnose(names, level, standbys, false)).isEmpty();
     }
 
     @ParameterizedTest
@@ -21,9 +22,17 @@ class PostgresReplicationTest {
         "*, off, false, synchronous_commit is off"
     })
     void reportsSettingsThatCanLoseABranch(String names, String level, boolean standbys, String problem) {
-        assertThat(PostgresReplication.diagnose(names, level, standbys).map(ReplicationRisk::problem))
+        assertThat(PostgresReplication.diagnose(names, level, standbys, false).map(ReplicationRisk::problem))
                 .get()
                 .asString()
                 .contains(problem);
+    }
+
+    @Test
+    void inactiveSlotIsOnlyAHint() {
+        assertThat(PostgresReplication.diagnose("", "on", false, true).map(ReplicationRisk::asynchronous))
+                .contains(false);
+        assertThat(PostgresReplication.diagnose("", "on", true, true).map(ReplicationRisk::asynchronous))
+                .contains(true);
     }
 }

@@ -116,7 +116,10 @@ final class PostgresReader implements ProductReader {
                 connection,
                 PostgresReplication.SETTINGS,
                 row -> PostgresReplication.diagnose(
-                        row.getString("names"), row.getString("level"), row.getBoolean("standbys")));
+                        row.getString("names"),
+                        row.getString("level"),
+                        row.getBoolean("standbys"),
+                        row.getBoolean("idle_slots")));
         return Queries.one(
                 connection,
                 SERVER,

@@ -17,11 +17,13 @@ import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
 import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
+import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
 import dev.concordat.participant.internal.spring.properties.DeadlockProperties;
+import dev.concordat.participant.internal.spring.properties.DurabilityProperties;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
 import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
@@ -160,6 +162,10 @@ class ParticipantAutoConfiguration {
                         slots,
                         properties.participant().maxSilence()));
         dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
+        DurabilityProperties durability = DurabilityProperties.read(environment);
+        dataSources.setDurability(new DurabilityPolicy(
+                durability.unflushedCommits() == DurabilityProperties.Mode.ALLOW,
+                durability.asynchronousReplicas() == DurabilityProperties.Mode.ALLOW));
         dataSources.setFencePostponement(start::shouldPostponeFence);
         dataSources.setSourceCheck(new SessionSettingsCheck(SessionSettingsProperties.read(environment))::check);
         return dataSources;

@@ -54,9 +54,10 @@ public final class PooledService implements AutoCloseable {
         this(databases, 2);
     }
 
-    public PooledService(Map<String, Database> databases, int poolSize) {
+    public PooledService(Map<String, Database> databases, int poolSize, String... properties) {
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
+                .properties(properties)
                 .initializers((GenericApplicationContext beans) -> databases.forEach(
                         (name, database) -> beans.registerBean(name, DataSource.class, () -> pool(database, poolSize))))
                 .run(

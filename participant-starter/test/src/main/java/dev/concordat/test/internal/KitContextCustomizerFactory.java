@@ -52,6 +52,11 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
             properties.put("concordat.coordinator.service", "");
             environment.getPropertySources().addFirst(new MapPropertySource("concordatTest", properties));
             environment.getPropertySources().addLast(defaultName(environment));
+            // Testcontainers and embedded PostgreSQL turn fsync off.
+            environment
+                    .getPropertySources()
+                    .addLast(new MapPropertySource(
+                            "concordatTestDatabases", Map.of("concordat.participant.unflushed-commits", "allow")));
 
             AnnotatedBeanDefinitionReader reader =
                     new AnnotatedBeanDefinitionReader((BeanDefinitionRegistry) context.getBeanFactory(), environment);

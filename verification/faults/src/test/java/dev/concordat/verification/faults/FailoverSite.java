@@ -83,6 +83,8 @@ final class FailoverSite implements AutoCloseable {
         settings.put("spring.http.clients.read-timeout", "10s");
         settings.put("concordat.coordinator.urls", coordinator.url().toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
+        // Patroni starts with asynchronous replication, which the audit must report.
+        settings.put("concordat.participant.asynchronous-replicas", "allow");
         settings.put("concordat.participant.missing-transactional", "allow");
         return ServiceProcess.start(name + "-" + service, jar, jvmOptions, settings, url, reaper);
     }

@@ -17,6 +17,7 @@ import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,12 +72,14 @@ class FailoverReadsIT extends ConsistentReadCases {
         LocalPostgres standby = closeLater(primary.startStandby());
         String url = "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/%s?targetServerType=primary"
                 .formatted(primary.port(), standby.port(), database.name());
+        Map<String, String> settings = new HashMap<>(coordinators);
+        settings.put("concordat.participant.asynchronous-replicas", "allow");
         GlobalTransactionOptions options = BOTH.withSnapshot("replicated");
         try (WalletService service = WalletService.start(
                 "replicated",
                 new Database(database.name(), url, database.user(), database.password()),
                 true,
-                coordinators)) {
+                settings)) {
             assertThatThrownBy(() -> read(front, options, () -> {
                         primary.stop();
                         standby.promote();

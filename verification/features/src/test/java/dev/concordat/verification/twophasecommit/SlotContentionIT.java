@@ -50,6 +50,7 @@ import org.springframework.web.client.HttpServerErrorException;
 class SlotContentionIT {
 
     private static final int CALLERS = 16;
+    private static final String UNFLUSHED = "concordat.participant.unflushed-commits=allow";
     private static final int SLOTS = CALLERS * 3 / 2;
     private static final Duration RUN = Duration.ofSeconds(10);
 
@@ -78,8 +79,9 @@ class SlotContentionIT {
                 "alter system set fsync = off");
         server.stop();
         server.restart();
-        branch = new Shops("crowdbranch", sharedServers, server::createDatabase);
-        shop = new Shops("crowdshop", sharedServers, server::createDatabase, "bookshop.branch=" + branch.url());
+        branch = new Shops("crowdbranch", sharedServers, server::createDatabase, UNFLUSHED);
+        shop = new Shops(
+                "crowdshop", sharedServers, server::createDatabase, UNFLUSHED, "bookshop.branch=" + branch.url());
         for (int i = 0; i < 50; i++) {
             sell();
         }

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.web.client.MockRestServiceServer;
 import org.springframework.web.client.HttpServerErrorException;
@@ -326,5 +327,11 @@ class KitIT extends Shop.OnPostgres {
 
     private static void reserve(RestClient stock) {
         stock.post().uri(STOCK).retrieve().toBodilessEntity();
+    }
+
+    @Test
+    void acceptsATestDatabaseWithoutFsync(@Autowired Environment environment) {
+        assertThat(environment.getProperty("concordat.participant.unflushed-commits"))
+                .isEqualTo("allow");
     }
 }

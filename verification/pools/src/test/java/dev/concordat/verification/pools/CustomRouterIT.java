@@ -41,6 +41,7 @@ class CustomRouterIT {
         standby = primary.startStandby();
         context = new SpringApplicationBuilder(TenantConfiguration.class, RoutedShop.class, Shop.Seats.class)
                 .web(WebApplicationType.NONE)
+                .properties("concordat.participant.asynchronous-replicas=allow")
                 .run(RoutedShop.arguments(
                                 coordinator.url(), Map.of("master", master, "slave_1", standby.copyOf(master)))
                         .toArray(String[]::new));

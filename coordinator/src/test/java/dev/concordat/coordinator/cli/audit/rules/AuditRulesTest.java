@@ -269,7 +269,7 @@ class AuditRulesTest {
                                         2,
                                         50,
                                         200_000_000,
-                                        PostgresReplication.diagnose("", "on", true).stream()
+                                        PostgresReplication.diagnose("", "on", true, false).stream()
                                                 .toList()))),
                 warning(Rule.NO_SLOTS, "none", new EvidenceBuilder().server(with(true, true, "on", 0, 0, 0))),
                 warning(

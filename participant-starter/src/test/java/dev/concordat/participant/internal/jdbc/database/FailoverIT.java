@@ -19,10 +19,12 @@ import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,6 +51,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class FailoverIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final String ASYNCHRONOUS = "concordat.participant.asynchronous-replicas=allow";
     private static final String WAITING = " from pg_stat_activity where wait_event = 'SyncRep'";
 
     private final LocalPostgres primary = LocalPostgres.start();
@@ -165,11 +168,12 @@ class FailoverIT {
 
     @Test
     void aReplicaIsReadWithoutTagsAndAsynchronousReplicationIsReported(CapturedOutput output) {
-        synchronousStandbys("", "async");
+        synchronousStandbys("*", "sync");
 
         try (PooledService service =
                 new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)))) {
-            assertThat(output).contains("synchronous_standby_names is empty").doesNotContain("connects to a standby");
+            assertThat(output).doesNotContain("connects to a standby");
+            synchronousStandbys("", "async");
             assertThat(service.call("select text from note", "reader")).isEmpty();
             BranchKey key = service.call(insert("untagged"), "writer").get(0);
 
@@ -184,11 +188,71 @@ class FailoverIT {
         }
     }
 
+    @Test
+    void anAsynchronousStandbyStopsTheStartUnlessItIsAllowed() {
+        synchronousStandbys("", "async");
+
+        assertThatThrownBy(() -> new PooledService(Map.of("bank", database)).close())
+                .hasStackTraceContaining("synchronous_standby_names is empty");
+        assertCommits("asynchronous", ASYNCHRONOUS);
+    }
+
+    @Test
+    void anArchiverAndAnInactiveSlotAreNoStandbys() throws SQLException {
+        synchronousStandbys("", "async");
+        standby.stop();
+        admin.execute("select pg_create_physical_replication_slot('archive')");
+        Properties archiver = new Properties();
+        archiver.putAll(Map.of(
+                "user", primary.admin().user(),
+                "password", primary.admin().password(),
+                "replication", "true",
+                "preferQueryMode", "simple",
+                "assumeMinServerVersion", "14",
+                "ApplicationName", "pg_receivewal"));
+        try (Connection sender = DriverManager.getConnection(primary.admin().url(), archiver)) {
+            assertThat(admin.query("select application_name from pg_stat_replication"))
+                    .contains("pg_receivewal");
+            assertCommits("archived");
+        } finally {
+            admin.execute("select pg_drop_replication_slot('archive')");
+            standby.restart();
+        }
+    }
+
+    @Test
+    void aServerWithoutFsyncStopsTheStartUnlessThatIsAllowed() {
+        synchronousStandbys("*", "sync");
+        setFsync("off");
+        try {
+            assertThatThrownBy(() -> new PooledService(Map.of("bank", database)).close())
+                    .hasStackTraceContaining("fsync is off");
+            assertCommits("unflushed", "concordat.participant.unflushed-commits=allow");
+        } finally {
+            setFsync("on");
+        }
+    }
+
+    private void setFsync(String value) {
+        admin.execute("alter system set fsync = " + value);
+        admin.execute("select pg_reload_conf()");
+        await().atMost(LIMIT).until(() -> admin.query("show fsync"), List.of(value)::equals);
+    }
+
+    private void assertCommits(String note, String... properties) {
+        try (PooledService service = new PooledService(Map.of("bank", database), 2, properties)) {
+            assertThat(service.send(
+                            Order.COMMIT, service.call(insert(note), "bank").get(0)))
+                    .isEqualTo(CommitResult.DONE);
+        }
+        assertThat(fixture.notes()).contains(note);
+    }
+
     /** The proxy does not call {@code setReadOnly} on the connections of its read-only target. */
     @Test
     void aWriteAfterAReadOnTheStandbyOfALazyProxyReachesThePrimary() {
         try (PooledService service =
-                new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)), 4)) {
+                new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)), 4, ASYNCHRONOUS)) {
             LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(service.dataSource("writer"));
             lazy.setReadOnlyDataSource(service.dataSource("reader"));
             JdbcTemplate jdbc = new JdbcTemplate(lazy);

@@ -69,8 +69,8 @@ class XaFailoverIT {
                         result -> result != CommitResult.RETRY && result != AbortResult.RETRY);
     }
 
-    private void startService(Database on) {
-        new MySqlService(coordinator, Map.of("orders", on)).close();
+    private void startService(Database on, String... properties) {
+        new MySqlService(coordinator, Map.of("orders", on), properties).close();
     }
 
     @Test
@@ -197,13 +197,18 @@ class XaFailoverIT {
     }
 
     @Test
-    void branchThatATimeoutLeftUnreplicatedIsAHazardButNotOnAReadOnlyEngine(CapturedOutput output) {
+    void branchThatATimeoutLeftUnreplicatedIsAHazardButNotOnAReadOnlyEngine() {
         servers.set("enabled = OFF");
-        startService(database);
-        assertThat(output).contains("so they are asynchronous");
+        assertThatThrownBy(() -> startService(database)).hasStackTraceContaining("so they are asynchronous");
         servers.set("enabled = ON");
         servers.set("timeout = 1");
-        startService(database);
+        assertThatThrownBy(() -> startService(database)).hasStackTraceContaining("timeout is 1 ms");
+        servers.primary.execute("set global innodb_flush_log_at_trx_commit = 0");
+        String asynchronous = "concordat.participant.asynchronous-replicas=allow";
+        assertThatThrownBy(() -> startService(database, asynchronous))
+                .hasStackTraceContaining("innodb_flush_log_at_trx_commit is 0");
+        startService(database, asynchronous, "concordat.participant.unflushed-commits=allow");
+        servers.primary.execute("set global innodb_flush_log_at_trx_commit = 1");
         servers.replica.execute("stop replica io_thread");
         BranchKey lost = fixture.prepare("lost");
 
@@ -221,6 +226,5 @@ class XaFailoverIT {
                             () -> reader.call(() -> reader.execute("orders", "insert into note (text) values ('a')")))
                     .hasMessageContaining("standby");
         }
-        assertThat(output).contains(WARNING, "_timeout is 1 ms");
     }
 }

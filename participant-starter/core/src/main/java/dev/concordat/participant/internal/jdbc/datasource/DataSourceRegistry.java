@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.time.Duration;
@@ -125,6 +126,11 @@ public final class DataSourceRegistry implements DisposableBean {
         if (!entries.isKnown(source)) {
             addDatabase(name, source, null);
         }
+    }
+
+    /** Sets which databases may participate although they can lose a branch. By default, none may. */
+    public synchronized void setDurability(DurabilityPolicy policy) {
+        startup.setDurability(policy);
     }
 
     /** Sets a check of each participating DataSource, which runs after the migrations. */

@@ -5,7 +5,9 @@ import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import java.sql.SQLException;
@@ -40,6 +42,7 @@ final class DatabaseEntryStartup {
     private final Set<DatabaseEntry> classified = new HashSet<>();
     private final Set<DatabaseEntry> awaitingMigrations = new HashSet<>();
     private Predicate<ParticipatingDatabase> postponesFence = database -> false;
+    private DurabilityPolicy durability = DurabilityPolicy.STRICT;
 
     DatabaseEntryStartup(
             DatabaseEntries entries,
@@ -50,6 +53,10 @@ final class DatabaseEntryStartup {
         this.optional = optional;
         this.start = start;
         this.complete = complete;
+    }
+
+    void setDurability(DurabilityPolicy policy) {
+        durability = policy;
     }
 
     void setFencePostponement(Predicate<ParticipatingDatabase> condition) {
@@ -186,9 +193,7 @@ final class DatabaseEntryStartup {
             }
             entry.checker().setExpectsFence(!postponed);
             entry.checker().checkAtStartup(entry.source());
-            if (!postponed) {
-                runTrial(entry);
-            }
+            admit(entry);
         } catch (UnfitDatabaseException e) {
             onFailedCheck(entry, e);
         }
@@ -224,18 +229,34 @@ final class DatabaseEntryStartup {
         untried.put(entry, application);
     }
 
+    /** Runs the checks whose failure also rejects the branches of a service that is already running. */
+    private void admit(DatabaseEntry entry) {
+        if (untried.containsKey(entry)) {
+            reject(entry, entry.checker().durabilityFindings(durability, entry.source()));
+        }
+        if (!awaitingMigrations.contains(entry)) {
+            runTrial(entry);
+        }
+        failedTrials.remove(entry.source());
+    }
+
+    private void reject(DatabaseEntry entry, List<Diagnosis> findings) {
+        if (!findings.isEmpty()) {
+            failedTrials.put(
+                    entry.source(),
+                    findings.get(0).problem() + ". " + findings.get(0).remedy());
+            throw new UnfitDatabaseException(findings);
+        }
+    }
+
     /** A server without prepared transactions has passed the check only if this service does not need them. */
     private void runTrial(DatabaseEntry entry) {
         ConnectionSupplier application = untried.get(entry);
         DatabaseStatus status = entry.checker().lastStatus();
         if (application != null && (status == null || status.slots() != 0)) {
-            new BranchTrial(entry, application).run().ifPresent(finding -> {
-                failedTrials.put(entry.source(), finding.problem() + ". " + finding.remedy());
-                throw new UnfitDatabaseException(List.of(finding));
-            });
+            new BranchTrial(entry, application).run().ifPresent(finding -> reject(entry, List.of(finding)));
         }
         untried.remove(entry);
-        failedTrials.remove(entry.source());
     }
 
     /** Returns why a database that was first reached after the start takes no branches; null if it does. Thread-safe. */
@@ -252,7 +273,7 @@ final class DatabaseEntryStartup {
         for (DatabaseEntry entry : List.copyOf(untried.keySet())) {
             if (failedTrials.containsKey(entry.source())) {
                 try {
-                    runTrial(entry);
+                    admit(entry);
                 } catch (UnfitDatabaseException e) {
                     LOG.debug("A trial branch has failed again, dataSource={}", entry.source(), e);
                 }

@@ -75,7 +75,6 @@ public final class DatabaseChecker {
             if (!findings.isEmpty()) {
                 throw new UnfitDatabaseException(findings);
             }
-            warnOfReplication(source);
             checks.get().checkOnce(source);
         } catch (DataAccessException e) {
             LOG.warn("Could not check the database at startup. Branches will fail until it is reachable", e);
@@ -87,21 +86,30 @@ public final class DatabaseChecker {
         return checks.get().replicationRisks();
     }
 
-    /**
-     * Logs the replication settings with which a failover could lose a prepared or committed branch. They do not fail the
-     * start, because a standby may be one that is never promoted.
-     */
-    private void warnOfReplication(String source) {
+    /** Returns the settings that can lose a branch and that the policy rejects; none if they cannot be read. */
+    public List<Diagnosis> durabilityFindings(DurabilityPolicy policy, String source) {
         try {
-            for (ReplicationRisk risk : replicationRisks()) {
+            List<Diagnosis> findings = policy.findings(checks.get());
+            if (findings.isEmpty()) {
+                warnOfReplication(source);
+            }
+            return findings;
+        } catch (DataAccessException e) {
+            LOG.warn("Could not check the durability settings, dataSource={}, problem={}", source, e.toString());
+            return List.of();
+        }
+    }
+
+    /** Logs the risks that no policy rejects. */
+    private void warnOfReplication(String source) {
+        for (ReplicationRisk risk : replicationRisks()) {
+            if (!risk.asynchronous()) {
                 LOG.warn(
                         "A failover of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
                         source,
                         risk.problem(),
                         risk.remedy());
             }
-        } catch (DataAccessException e) {
-            LOG.warn("Could not check the replication settings, dataSource={}, problem={}", source, e.toString());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.internal.ReplicationRisk;
@@ -23,6 +24,9 @@ public interface DatabaseChecks {
     default DatabaseStatus withoutPrepareFindings(DatabaseStatus status) {
         return status;
     }
+
+    /** Queries the settings with which a crash could lose a prepared or committed branch. */
+    List<Diagnosis> unflushedCommits();
 
     /** Queries the replication settings with which a failover could lose a prepared or committed branch. */
     List<ReplicationRisk> replicationRisks();

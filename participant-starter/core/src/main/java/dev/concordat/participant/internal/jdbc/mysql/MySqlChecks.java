@@ -128,14 +128,18 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
+    public List<Diagnosis> unflushedCommits() {
+        return ServerVariables.read(database.jdbc()).unflushedCommits();
+    }
+
+    @Override
     public void checkOnce(String source) {
-        ServerVariables.read(database.jdbc())
-                .risks()
-                .forEach(risk -> LOG.warn(
-                        "A crash of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
-                        source,
-                        risk.problem(),
-                        risk.remedy()));
+        if (ServerVariables.read(database.jdbc()).isAurora()) {
+            LOG.warn(
+                    "The server is Aurora, where prepared transactions can make recovery take very long. Follow the vendor's"
+                            + " advice on XA transactions, dataSource={}",
+                    source);
+        }
 
         List<String> tables = new TableEngines(database).nonTransactional();
         if (!tables.isEmpty()) {

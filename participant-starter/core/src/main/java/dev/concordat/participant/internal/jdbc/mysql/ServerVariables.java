@@ -17,7 +17,8 @@ record ServerVariables(Map<String, String> values) {
 
     private static final String QUERY =
             "show variables where variable_name in ('version', 'version_comment', 'wsrep_on', 'aurora_version', 'performance_schema',"
-                    + " 'xa_detach_on_prepare', 'transaction_isolation', 'tx_isolation', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog')";
+                    + " 'xa_detach_on_prepare', 'transaction_isolation', 'tx_isolation', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog',"
+                    + " 'innodb_flush_method')";
 
     private static final Pattern VERSION = Pattern.compile("(?:5\\.5\\.5-)?(\\d+\\.\\d+\\.\\d+)");
     private static final Pattern WITHOUT_XA = Pattern.compile(
@@ -112,26 +113,24 @@ record ServerVariables(Map<String, String> values) {
                 .toArray();
     }
 
+    boolean isAurora() {
+        return values.containsKey("aurora_version");
+    }
+
     /** Returns the settings with which a crash can lose a prepared or committed branch. */
-    List<Diagnosis> risks() {
-        List<Diagnosis> risks = new ArrayList<>();
+    List<Diagnosis> unflushedCommits() {
+        List<Diagnosis> settings = new ArrayList<>();
         String flush = get("innodb_flush_log_at_trx_commit");
         if (flush.equals("0") || flush.equals("2")) {
-            risks.add(new Diagnosis(
-                    "innodb_flush_log_at_trx_commit is " + flush
-                            + ", so a crash can lose a prepared or committed branch",
-                    "Set innodb_flush_log_at_trx_commit=1."));
+            settings.add(new Diagnosis(
+                    "innodb_flush_log_at_trx_commit is " + flush, "Set innodb_flush_log_at_trx_commit=1."));
         }
         if (get("log_bin").equals("ON") && !get("sync_binlog").equals("1")) {
-            risks.add(new Diagnosis(
-                    "sync_binlog is " + get("sync_binlog") + ", so after a crash the binary log can lack a branch",
-                    "Set sync_binlog=1."));
+            settings.add(new Diagnosis("sync_binlog is " + get("sync_binlog"), "Set sync_binlog=1."));
         }
-        if (values.containsKey("aurora_version")) {
-            risks.add(new Diagnosis(
-                    "the server is Aurora, where prepared transactions can make recovery take very long",
-                    "Follow the vendor's advice on XA transactions."));
+        if (get("innodb_flush_method").equals("nosync")) {
+            settings.add(new Diagnosis("innodb_flush_method is nosync", "Remove innodb_flush_method."));
         }
-        return risks;
+        return settings;
     }
 }

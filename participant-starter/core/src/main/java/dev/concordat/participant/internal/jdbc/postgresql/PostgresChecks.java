@@ -106,13 +106,25 @@ final class PostgresChecks implements DatabaseChecks {
         return new DatabaseStatus(status.slots(), status.prepared(), findings, status.oldestSeconds());
     }
 
+    /** {@code synchronous_commit} is not among them, because PREPARE TRANSACTION and COMMIT PREPARED always flush. */
+    @Override
+    public List<Diagnosis> unflushedCommits() {
+        return IndependentJdbc.of(dataSource)
+                .query(
+                        "select 1 where pg_catalog.current_setting('fsync') = 'off'",
+                        (row, number) -> new Diagnosis("fsync is off", "Set fsync=on."));
+    }
+
     @Override
     public List<ReplicationRisk> replicationRisks() {
         return IndependentJdbc.of(dataSource)
                 .query(
                         PostgresReplication.SETTINGS,
                         (row, number) -> PostgresReplication.diagnose(
-                                row.getString("names"), row.getString("level"), row.getBoolean("standbys")))
+                                row.getString("names"),
+                                row.getString("level"),
+                                row.getBoolean("standbys"),
+                                row.getBoolean("idle_slots")))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();

@@ -65,15 +65,15 @@ class ServerVariablesTest {
     }
 
     @Test
-    void warnsOfLogsThatAreNotFlushed() {
+    void findsLogsThatAreNotFlushed() {
         assertThat(new ServerVariables(
                                 Map.of("innodb_flush_log_at_trx_commit", "2", "log_bin", "ON", "sync_binlog", "0"))
-                        .risks())
+                        .unflushedCommits())
                 .extracting(Diagnosis::remedy)
                 .containsExactly("Set innodb_flush_log_at_trx_commit=1.", "Set sync_binlog=1.");
         assertThat(new ServerVariables(
                                 Map.of("innodb_flush_log_at_trx_commit", "1", "log_bin", "OFF", "sync_binlog", "0"))
-                        .risks())
+                        .unflushedCommits())
                 .isEmpty();
     }
 }
