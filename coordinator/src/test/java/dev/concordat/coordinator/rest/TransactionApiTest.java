@@ -40,7 +40,7 @@ class TransactionApiTest {
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(directory, "--concordat.await-limit=PT0.2S");
+        node = RunningNode.start(directory, "--concordat.await-limit=PT0.2S", RunningNode.OLD_LOG);
     }
 
     @AfterAll
@@ -284,7 +284,7 @@ class TransactionApiTest {
     void inquiriesReportOnlyForgottenTransactionsAsForgotten() {
         TransactionId aborting = node.newId();
         node.post(at(aborting) + "/abort", "{\"branches\":[" + PREPARED + "]}");
-        TransactionId old = TransactionId.of(1_000, new byte[TransactionId.RANDOM_BYTES]);
+        TransactionId old = node.idAt(1_600_000_000_000L);
 
         Response response = node.post(
                 "/v1/outcomes",

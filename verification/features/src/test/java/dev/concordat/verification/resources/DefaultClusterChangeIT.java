@@ -49,8 +49,9 @@ class DefaultClusterChangeIT {
     @TempDir
     private Path data;
 
-    private final long begun = System.currentTimeMillis();
-    private final Database database = SharedServers.shared().createDatabase("default_change_" + begun);
+    private final Database database =
+            SharedServers.shared().createDatabase("default_change_" + System.currentTimeMillis());
+    private long begun;
 
     @Test
     void finishesHeldMessagesAndCustomResourcesWithNewAndOlderKeys() throws IOException {
@@ -58,6 +59,9 @@ class DefaultClusterChangeIT {
             JavaProcess one = SingleNodeCluster.start("one", data, leash);
             JavaProcess two = SingleNodeCluster.start("two", data, leash);
             one.awaitReady();
+            two.awaitReady();
+            // A cluster presumes an abort only for ids that are newer than its log.
+            begun = System.currentTimeMillis();
             try (ConfigurableApplicationContext service =
                     Applications.start(settings("one", one), ResourcesIT.Beans.class)) {
                 prepare(service, "older");
@@ -68,7 +72,6 @@ class DefaultClusterChangeIT {
                         .containsExactly("one", "one");
             }
             removeClusterFromKeys(transaction("older"));
-            two.awaitReady();
             for (String text : List.of("older", "new")) {
                 commit(one, text);
             }

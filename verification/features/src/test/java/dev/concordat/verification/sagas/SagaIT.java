@@ -258,7 +258,8 @@ class SagaIT {
     void openStepOfAForgottenSagaIsClosedWithoutItsHandler() {
         String id = agency.begin(trip, "a, suspend");
         String forgotten = TransactionId.of(
-                        1, trip.substring(0, TransactionId.RANDOM_BYTES).getBytes(US_ASCII))
+                        1_600_000_000_000L,
+                        trip.substring(0, TransactionId.RANDOM_BYTES).getBytes(US_ASCII))
                 .value();
         SharedServers.execute(
                 DATABASE,
