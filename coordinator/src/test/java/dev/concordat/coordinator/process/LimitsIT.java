@@ -68,12 +68,13 @@ class LimitsIT {
                     16,
                     i -> register(node, "large", i, joined(256, k -> "{'id':'%s','name':'db'}"
                             .formatted(k == 255 ? "shared" : i + "x" + k))));
-            node.sendAll(9_999, 32, i -> register(node, "p" + i, 0, ""));
+            // The log's start takes one name.
+            node.sendAll(9_998, 32, i -> register(node, "p" + i, 0, ""));
 
             assertThat(register(node, "large", 1_000, "")).startsWith("503").contains("1,000");
             assertThat(register(node, "more", 0, "")).startsWith("503").contains("10,000");
             assertThat(register(node, "large", 0, "")).startsWith("200");
-            assertThat(node.send("GET", "/v1/participants", "")).contains("p9998");
+            assertThat(node.send("GET", "/v1/participants", "")).contains("p9997");
         }
     }
 
