@@ -76,7 +76,7 @@ class DatabaseReaderIT {
             assertThat(reader.server(admin).replicationRisks())
                     .singleElement()
                     .asString()
-                    .contains("they are asynchronous");
+                    .contains("its standby would be asynchronous");
         }
     }
 

@@ -48,7 +48,7 @@ import org.springframework.core.env.Environment;
         afterName = {NoDatabaseAutoConfiguration.BOOT_4_DATA_SOURCE, NoDatabaseAutoConfiguration.BOOT_3_DATA_SOURCE})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSourceCondition.class)
-@EnableConfigurationProperties(CallbackProperties.class)
+@EnableConfigurationProperties({CallbackProperties.class, DurabilityProperties.class})
 @Import({ParticipantStartConfiguration.class, ResourceConfiguration.class, DynamicDataSourceConfiguration.class})
 class ParticipantAutoConfiguration {
 

@@ -35,7 +35,7 @@ record DatabaseBoundFactory<S extends Statement>(
         String current = chosen.get();
         if (current != null && !current.equals(database)) {
             throw new SQLException("This statement was created in the database " + database
-                    + ", but in a global transaction it" + " would now run in " + current
+                    + ", but in a global transaction it would now run in " + current
                     + ". Create the statement again after setCatalog or setSchema");
         }
         return factory.create(connection);
