@@ -73,6 +73,17 @@ class TccConfigurationTest {
     }
 
     @Test
+    void disabledStarterAllowsATryOnAnyThread() {
+        application.withBean(Cards.class).run(context -> {
+            Cards cards = context.getBean(Cards.class);
+
+            assertThat(CompletableFuture.supplyAsync(() -> cards.charge(4)).join())
+                    .isEqualTo(25);
+            assertThat(cards.calls()).endsWith("capture 4 25");
+        });
+    }
+
+    @Test
     @ExtendWith(OutputCaptureExtension.class)
     void falseFailsTheHandlerAndOtherResultsAreReported(CapturedOutput output) {
         application.withBean(SeataStyle.class).run(context -> {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,7 +44,10 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final TccHandlers handlers;
     private final Supplier<@Nullable ParticipantComponents> components;
     private final TccResources resources;
-    private final Supplier<ContextlessWork> contextless;
+
+    /** Empty if the starter is disabled. */
+    private final Supplier<Optional<ContextlessWork>> contextless;
+
     private final Map<PurgeTarget, Purge<?>> purges = new ConcurrentHashMap<>();
     private final BackgroundWork background = new BackgroundWork(1);
 
@@ -80,9 +84,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             Supplier<TccThreadContext> threadContext,
             Supplier<@Nullable ParticipantComponents> components) {
         this.methods = methods;
-        this.contextless = SingletonSupplier.of(
-                        () -> context.getBeanProvider(ContextlessWork.class).getIfAvailable(ContextlessWork::rejecting))
-                ::obtain;
+        this.contextless = SingletonSupplier.of(() -> Optional.ofNullable(
+                context.getBeanProvider(ContextlessWork.class).getIfAvailable()))::obtain;
         // Spring finds the @Qualifier of a bean method only through the bean factory, not through its context.
         this.managers = new TccManagers(
                 context.getAutowireCapableBeanFactory() instanceof ListableBeanFactory factory ? factory : context);
@@ -95,7 +98,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     @Nullable
     Object invoke(TccMethod method, MethodInvocation call) throws Throwable {
         if (BranchScope.current().isEmpty()) {
-            contextless.get().check("the try of a TCC branch");
+            contextless.get().ifPresent(work -> work.check("the try of a TCC branch"));
             return LocalTcc.run(method, managers.of(method), call);
         }
         ParticipantComponents participant = components.get();
