@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import java.sql.Connection;
 import java.sql.SQLException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -41,6 +42,13 @@ final class ConnectionModes {
         replacement.setReadOnly(readOnlyRequested);
         if (requestedIsolation != 0) {
             replacement.setTransactionIsolation(requestedIsolation);
+        }
+    }
+
+    /** A lazy replacement skips a level that equals the default which it assumes, although its session may have another. */
+    void applyIsolationTo(Connection fetched) throws SQLException {
+        if (requestedIsolation != 0) {
+            fetched.setTransactionIsolation(requestedIsolation);
         }
     }
 

@@ -75,6 +75,7 @@ final class TargetConnection implements ApplicationConnection {
         if (session().hasSchema() && enlistment.expectsConversation()) {
             rememberSchema(enlistment.driver(fetched), fetched);
         }
+        modes.applyIsolationTo(fetched);
         variables.applyTo(borrowed(), fetched);
     }
 
