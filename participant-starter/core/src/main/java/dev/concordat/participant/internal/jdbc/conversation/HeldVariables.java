@@ -33,6 +33,9 @@ final class HeldVariables {
     /** The values for work that has none of its own. */
     private final Map<String, String> defaults = new HashMap<>();
 
+    /** The built-in variables whose default was read inside the transaction, where SET LOCAL may have changed it. */
+    private final Set<String> uncertainDefaults = new HashSet<>();
+
     /** What calls have set and may need again after other work has replaced it, oldest first. */
     private final List<Saved> saved = new ArrayList<>();
 
@@ -130,9 +133,13 @@ final class HeldVariables {
         Map<String, String> found = variables().read(held.connection(), unknown);
         found.forEach((name, value) -> states.put(name, new Known(value)));
         defaults.putAll(found);
+        List<String> builtIn = unknown.stream()
+                .filter(name -> !variables().isCustom(name) && !isInProfile(name))
+                .toList();
+        uncertainDefaults.addAll(builtIn);
         if (!variables().areTransactional()) {
             held.borrowed().rememberVariables(variables(), found);
-            if (!unknown.stream().allMatch(name -> variables().isCustom(name) || isInProfile(name))) {
+            if (!builtIn.isEmpty()) {
                 // What was found may be a limit that the branch has set.
                 held.borrowed().markUnrestorable();
             }
@@ -231,7 +238,7 @@ final class HeldVariables {
             defaults.putAll(variables().read(held.connection(), Set.of(name)));
         }
         String original = defaults.get(name);
-        if (original == null) {
+        if (original == null || uncertainDefaults.contains(name)) {
             held.borrowed().markUnrestorable();
         } else {
             held.borrowed().rememberVariables(variables(), Map.of(name, original));
