@@ -376,6 +376,15 @@ class XaStatementsIT {
     }
 
     @Test
+    void setTransactionInAConversationIsRefusedWithTheRemedy() {
+        assertThatThrownBy(() -> fixture.call(
+                        key,
+                        () -> onConnection(connection ->
+                                JdbcFixture.execute(connection, "set transaction isolation level read committed"))))
+                .hasStackTraceContaining("Use the attributes isolation and readOnly of @Transactional");
+    }
+
+    @Test
     void earlyBranchBeginsBeforeASavepointOrACatalogQueryAndAfterSetTransaction() {
         Callee.prepareEarly(
                         key,

@@ -110,6 +110,9 @@ final class MySqlRefusals {
                                 : "it would commit the local transaction, as DDL, TRUNCATE, LOCK TABLES and COMMIT in a stored procedure do."
                                         + " Run it outside the global transaction";
                     case MySqlErrors.XA_TIMED_OUT -> ROLLED_BACK;
+                    case MySqlErrors.IN_TRANSACTION ->
+                        "its XA transaction has begun, so SET TRANSACTION comes too late. Use the attributes isolation and"
+                                + " readOnly of @Transactional, or the setters of Connection";
                     case MySqlErrors.MIXED_ENGINES -> "it writes a non-transactional table. " + INNODB;
                     default -> MySqlErrors.rejectsTemporaryTable(e) ? TEMPORARY_TABLE : null;
                 });
