@@ -1,5 +1,7 @@
 package dev.concordat.participant.calls;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.Notes;
 import jakarta.servlet.AsyncContext;
@@ -221,7 +223,10 @@ class CallsController {
 
     @PostMapping("/future-elsewhere/{text}")
     CompletableFuture<String> futureElsewhere(@PathVariable("text") String text) {
-        return CompletableFuture.supplyAsync(() -> {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        return result.completeAsync(() -> {
+            // Spring would handle an earlier result on the request's thread.
+            await().pollInSameThread().until(() -> result.getNumberOfDependents() > 0);
             notes.write(text);
             return "done";
         });

@@ -359,7 +359,7 @@ class CallsIT {
                         .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> {
                             assertThat(thrown.reason()).isEqualTo("rolled-back");
                             assertThat(thrown)
-                                    .hasMessageContaining("Journeys.runAllOrNothing")
+                                    .hasMessageContaining("Journeys$Early.runAllOrNothing")
                                     .hasSuppressedException(new IllegalArgumentException("out of stock"));
                         });
             }

@@ -23,6 +23,7 @@ public final class Callee {
     /** Runs a call of a conversation, and returns the branches that stay open until their vote. */
     public static List<BranchKey> hold(BranchKey key, Runnable work) {
         return call(key, TestRules.CONVERSATION, work).sealAndReport().branches().stream()
+                .filter(entry -> entry.vote() != Vote.READ_ONLY)
                 .map(entry -> key.withBranch(entry.branch()))
                 .toList();
     }

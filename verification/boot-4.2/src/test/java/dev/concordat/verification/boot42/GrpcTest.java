@@ -12,6 +12,7 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
@@ -117,6 +118,9 @@ class GrpcTest {
     private GlobalTransactionTemplate global;
 
     private GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS;
+
+    @Autowired
+    private ScopePolicy policy;
 
     @Autowired
     private GrpcChannelFactory channels;
@@ -447,11 +451,18 @@ class GrpcTest {
     }
 
     @Test
-    void aMalformedHeaderIsRejected() {
+    void aMalformedHeaderIsRejected() throws IOException {
+        IncomingCalls withoutSecret = SingleInstance.calls(new ParticipantName("stock"));
+        Channel unsigned =
+                inProcess(server -> server.intercept(new GrpcServerPropagation(() -> Optional.of(withoutSecret))));
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("concordat-transaction", Metadata.ASCII_STRING_MARSHALLER), "nonsense");
-        Channel malformed = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-        assertThatThrownBy(() -> call(malformed, "plain")).hasMessageContaining("INVALID_ARGUMENT");
+        ClientInterceptor malformed = MetadataUtils.newAttachHeadersInterceptor(headers);
+
+        assertThatThrownBy(() -> call(ClientInterceptors.intercept(channel, malformed), "plain"))
+                .hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> call(ClientInterceptors.intercept(unsigned, malformed), "plain"))
+                .hasMessageContaining("INVALID_ARGUMENT");
         assertThat(items()).isEmpty();
     }
 
@@ -566,6 +577,7 @@ class GrpcTest {
         List<SnapshotHeader.Handle> handles = List.of(new SnapshotHeader.Handle("stock", "handle", holder.instance()));
         BranchScope read = BranchScope.ofSnapshot(
                 new SnapshotHeader("cut", handles, Duration.ofMinutes(1), false), System::nanoTime);
+        read.setPolicy(policy, false);
         BranchScope.Binding binding = read.bind();
         try {
             assertThat(call(alternatingWith(holding), "ping")).isEqualTo("pong");

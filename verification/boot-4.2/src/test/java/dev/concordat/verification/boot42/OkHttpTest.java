@@ -141,10 +141,10 @@ class OkHttpTest {
     }
 
     @Test
-    void anUnavailableServerThatHasNeverParticipatedDoesNotAbort() throws IOException {
+    void anUnavailableResponseWithoutBranchesIsALostCall() throws IOException {
         call(client, "/plain/503").execute().close();
 
-        assertCommits(0);
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue("lost-call");
     }
 
     @Test

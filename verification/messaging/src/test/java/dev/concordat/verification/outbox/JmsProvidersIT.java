@@ -144,7 +144,7 @@ class JmsProvidersIT extends BrokerCases {
         JmsTemplate direct = new JmsTemplate(Objects.requireNonNull(captured.getConnectionFactory()));
         direct.convertAndSend(name, "outside");
 
-        work.both(() -> captured.convertAndSend(name, Objects.requireNonNull(captured.receiveAndConvert(name))));
+        work.global(() -> captured.convertAndSend(name, Objects.requireNonNull(captured.receiveAndConvert(name))));
 
         assertThatThrownBy(() -> work.both(() -> direct.convertAndSend(name, "direct")))
                 .hasMessageContainingAll("JmsTemplate.convertAndSend", "bypass the outbox");

@@ -7,10 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of {@link TransactionHeader#NAME} that the released record has no component for. Older versions ignore
- * them, and do not send them on.
+ * The parameters of {@link TransactionHeader#NAME} that describe the caller's transaction rather than the call. A callee may
+ * ignore them.
  *
- * @param singleTransaction whether the callee must apply the rules of {@code concordat.single-transaction}
+ * @param singleTransaction whether the callee must apply the rules of a single transaction, which all but sagas have
  * @param holders the connections that the transaction holds; null if the caller does not send them
  * @param holderList the instances that hold them; null if the caller may not know all of them
  * @param method the HTTP method of the request for which the list was made; null if unknown
