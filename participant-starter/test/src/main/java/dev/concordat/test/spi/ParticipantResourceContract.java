@@ -216,7 +216,8 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private BranchKey prepare(TransactionId id, String workItem, OwningCluster cluster) {
         R resource = instance(enlister);
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("contract"));
-        TransactionRules rules = new TransactionRules(true, PrepareMode.ON_REQUEST);
+        // The contract sends no vote request, so a resource that could hold its work must prepare it at once.
+        TransactionRules rules = new TransactionRules(true, PrepareMode.ON_RETURN);
         try (BranchScope.Binding binding =
                 new BranchScope(id, branches, TIMEOUT, System::nanoTime, rules, cluster).bind()) {
             work(resource, workItem);
