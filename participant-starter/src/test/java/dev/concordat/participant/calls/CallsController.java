@@ -1,7 +1,5 @@
 package dev.concordat.participant.calls;
 
-import static org.awaitility.Awaitility.await;
-
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.Notes;
 import jakarta.servlet.AsyncContext;
@@ -221,15 +219,14 @@ class CallsController {
         return "shown";
     }
 
-    @PostMapping("/future-elsewhere/{text}")
-    CompletableFuture<String> futureElsewhere(@PathVariable("text") String text) {
-        CompletableFuture<String> result = new CompletableFuture<>();
-        return result.completeAsync(() -> {
-            // Spring would handle an earlier result on the request's thread.
-            await().pollInSameThread().until(() -> result.getNumberOfDependents() > 0);
+    @PostMapping("/deferred-elsewhere/{text}")
+    DeferredResult<String> deferredElsewhere(@PathVariable("text") String text) {
+        DeferredResult<String> result = new DeferredResult<>();
+        WARM.execute(() -> {
             notes.write(text);
-            return "done";
+            result.setResult("done");
         });
+        return result;
     }
 
     @PostMapping("/mono-elsewhere/{text}")

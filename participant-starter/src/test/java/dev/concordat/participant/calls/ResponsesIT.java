@@ -194,17 +194,9 @@ class ResponsesIT {
 
         @Test
         void workWithoutTheContextCausesARefusal() throws Exception {
-            HttpResponse<String> response = call("/future-elsewhere/a");
-
-            if (response.statusCode() < 400) {
-                assertThat(branches(response))
-                        .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
-                        .contains("another thread");
-            } else {
-                // A thread started for this work is detected as lacking the context, so its write was rejected.
-                assertThat(branches(response)).isEmpty();
-                assertThat(bank.notes()).isEmpty();
-            }
+            assertThat(branches(call("/deferred-elsewhere/a")))
+                    .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
+                    .contains("another thread");
         }
 
         @Test
