@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
+      <artifactId>concordat-outbox</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
       <artifactId>concordat-version-check</artifactId>
     </dependency>
     <dependency>

@@ -32,6 +32,11 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
+      <artifactId>concordat-outbox</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
       <artifactId>concordat-version-check</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -19,11 +19,6 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-outbox</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.concordat</groupId>
       <artifactId>concordat-test</artifactId>
       <scope>test</scope>
     </dependency>

@@ -29,7 +29,7 @@ public @interface ConcordatTest {
     boolean stubbedCallees() default true;
 
     /**
-     * Whether the messages of {@code concordat-outbox} are only recorded, so that the test needs no broker. Sends outside
+     * Whether the messages of the outbox are only recorded, so that the test needs no broker. Sends outside
      * global transactions are not affected.
      */
     boolean stubbedBrokers() default false;

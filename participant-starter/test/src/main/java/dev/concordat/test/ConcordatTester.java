@@ -53,7 +53,7 @@ public interface ConcordatTester {
     /** Returns the names of the TCC branches whose confirm has completed in this test, in that order. */
     List<String> confirmedBranches();
 
-    /** Waits for {@code concordat-outbox} to publish what is committed, and returns the messages of this test. */
+    /** Waits for the outbox to publish what is committed, and returns the messages of this test. */
     List<PublishedMessage> publishedMessages();
 
     /** Returns the connection to the coordinator, for further services that the test starts. */

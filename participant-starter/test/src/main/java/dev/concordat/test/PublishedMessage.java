@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that {@code concordat-outbox} has published.
+ * A message that the outbox has published.
  *
  * @param id the id for deduplication
  * @param destination the Kafka or RocketMQ topic, RabbitMQ exchange or JMS destination

@@ -16,8 +16,10 @@ import dev.concordat.outbox.internal.rocketmq.RocketMqProducers;
 import dev.concordat.outbox.internal.store.HeldRows;
 import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
+import dev.concordat.outbox.internal.stream.StreamBindings;
 import dev.concordat.outbox.internal.stream.StreamCapture;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
+import dev.concordat.participant.internal.adapter.rocketmq.RocketMqPostProcessor;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
@@ -37,18 +39,40 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Auto-configures the outbox for the brokers whose Spring libraries are on the class path. */
+/** Auto-configures the outbox for the brokers whose libraries are on the class path. */
 @AutoConfiguration(
         afterName = "dev.concordat.participant.autoconfigure.ParticipantAutoConfiguration",
         beforeName = "dev.concordat.participant.autoconfigure.ResourceAutoConfiguration")
 @ConditionalOnProperty(
         name = {"concordat.enabled", "concordat.outbox.enabled"},
         matchIfMissing = true)
+@Conditional(OutboxAutoConfiguration.OnBrokerLibrary.class)
 @EnableConfigurationProperties(OutboxProperties.class)
 class OutboxAutoConfiguration {
+
+    /** Matches if the class path has a client whose sends the outbox stores or rejects. */
+    static final class OnBrokerLibrary implements Condition {
+
+        private static final List<String> CLIENTS = List.of(
+                "jakarta.jms.ConnectionFactory",
+                "org.apache.kafka.clients.producer.KafkaProducer",
+                "org.springframework.amqp.rabbit.core.RabbitTemplate",
+                "org.springframework.cloud.stream.binder.DefaultBinderFactory",
+                RocketMqPostProcessor.PRODUCER);
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return CLIENTS.stream().anyMatch(type -> ClassUtils.isPresent(type, context.getClassLoader()));
+        }
+    }
 
     @Bean
     static BeanFactoryPostProcessor concordatOutboxMemberCheck() {
@@ -65,6 +89,7 @@ class OutboxAutoConfiguration {
             ObjectProvider<DataSourceRegistry> registry,
             Identity identity,
             ConcordatProperties properties,
+            Channels channels,
             ObjectProvider<RelayHook> hook) {
         DataSourceRegistry databases = registry.getIfAvailable();
         ConcordatProperties.Participant participant = properties.participant();
@@ -81,7 +106,8 @@ class OutboxAutoConfiguration {
                                 .toList(),
                 hook.getIfAvailable(() -> RelayHook.NONE)
                         .owner(identity.participant().value()),
-                participant.initializeSchema() == DatabaseInitializationMode.ALWAYS);
+                participant.initializeSchema() == DatabaseInitializationMode.ALWAYS,
+                () -> !channels.all().isEmpty());
     }
 
     @Bean
@@ -135,8 +161,13 @@ class OutboxAutoConfiguration {
     @ConditionalOnClass(name = "org.springframework.cloud.stream.binder.DefaultBinderFactory")
     static class StreamConfiguration {
         @Bean
-        StreamCapture concordatStreamCapture(ListableBeanFactory beans) {
-            return new StreamCapture(beans);
+        static StreamBindings concordatStreamBindings() {
+            return new StreamBindings();
+        }
+
+        @Bean
+        StreamCapture concordatStreamCapture(ListableBeanFactory beans, StreamBindings bindings) {
+            return new StreamCapture(beans, bindings);
         }
     }
 
@@ -178,7 +209,7 @@ class OutboxAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.apache.rocketmq.spring.core.RocketMQTemplate")
+    @ConditionalOnClass(name = RocketMqPostProcessor.PRODUCER)
     static class RocketMqConfiguration {
         @Bean
         RocketMqProducers concordatRocketMqProducers(Outbox outbox, Channels channels) {

@@ -7,10 +7,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class Channels {
 
     private final List<Channel> all = new CopyOnWriteArrayList<>();
+    private volatile Runnable listener = () -> {};
 
     /** Adds a channel. */
     public void add(Channel channel) {
         all.add(channel);
+        listener.run();
+    }
+
+    /** Sets the action that runs after a channel was added. */
+    public void setListener(Runnable action) {
+        listener = action;
     }
 
     /** Returns the channels so far. */

@@ -149,11 +149,7 @@ final class DefaultTester implements ConcordatTester {
 
     @Override
     public List<PublishedMessage> publishedMessages() {
-        return context.getBeanProvider(RecordedMessages.class).stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "Recording messages needs dev.concordat:concordat-outbox on the class path"))
-                .published();
+        return context.getBean(OutboxRecorder.class).published();
     }
 
     @Override
@@ -168,7 +164,7 @@ final class DefaultTester implements ConcordatTester {
                 .filter(view -> Boolean.TRUE.equals(view.saga()) && view.decision() == null)
                 .forEach(view -> abandonedSagas.add(view.transaction()));
         completed.clear();
-        context.getBeanProvider(RecordedMessages.class).ifAvailable(RecordedMessages::reset);
+        context.getBeanProvider(OutboxRecorder.class).ifAvailable(OutboxRecorder::reset);
         earlierTransactionCount = coordinator.transactions().views().size();
     }
 }

@@ -16,7 +16,6 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
-import org.springframework.util.ClassUtils;
 
 /** Adds the kit to the context of a {@link ConcordatTest} class. */
 final class KitContextCustomizerFactory implements ContextCustomizerFactory {
@@ -61,9 +60,7 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
             AnnotatedBeanDefinitionReader reader =
                     new AnnotatedBeanDefinitionReader((BeanDefinitionRegistry) context.getBeanFactory(), environment);
             reader.register(KitConfiguration.class);
-            if (ClassUtils.isPresent("dev.concordat.outbox.OutboxHeaders", context.getClassLoader())) {
-                OutboxRecorder.register(reader, stubbedBrokers, context);
-            }
+            OutboxRecorder.register(reader, stubbedBrokers, context);
             if (stubbedCallees) {
                 reader.register(StubsConfiguration.class);
             }

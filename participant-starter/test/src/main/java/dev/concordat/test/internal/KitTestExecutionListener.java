@@ -58,7 +58,7 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
         try {
             context.getBean(UnfinishedBranches.class).verifyNone();
         } finally {
-            context.getBeanProvider(RecordedMessages.class).ifAvailable(RecordedMessages::verifyNoneLeft);
+            context.getBeanProvider(OutboxRecorder.class).ifAvailable(OutboxRecorder::verifyNoneLeft);
         }
     }
 

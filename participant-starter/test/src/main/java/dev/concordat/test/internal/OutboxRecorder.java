@@ -20,7 +20,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 
 /** Records what the outbox publishes, and stands in for the brokers if they are stubbed. Thread-safe. */
-final class OutboxRecorder implements RelayHook, RecordedMessages {
+final class OutboxRecorder implements RelayHook {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -81,8 +81,8 @@ final class OutboxRecorder implements RelayHook, RecordedMessages {
         }
     }
 
-    @Override
-    public List<PublishedMessage> published() {
+    /** Waits until the committed messages are published or failing, and returns those of this test. */
+    List<PublishedMessage> published() {
         Wait.until(TIMEOUT, () -> backlogs().allMatch(backlog -> backlog.messages() == 0 || backlog.failing() > 0));
         Wait.until(FAILING_GRACE, () -> backlogs().allMatch(backlog -> backlog.messages() == 0));
         return List.copyOf(order).stream()
@@ -90,8 +90,8 @@ final class OutboxRecorder implements RelayHook, RecordedMessages {
                 .toList();
     }
 
-    @Override
-    public void verifyNoneLeft() {
+    /** Throws an {@link AssertionError} if committed messages stay unpublished, and deletes them. */
+    void verifyNoneLeft() {
         List<PublishedMessage> unused = published();
         List<String> unpublished =
                 stores().flatMap(store -> store.discard().stream()).toList();
@@ -103,8 +103,8 @@ final class OutboxRecorder implements RelayHook, RecordedMessages {
         }
     }
 
-    @Override
-    public void reset() {
+    /** Forgets the messages of the test that has ended. */
+    void reset() {
         published.clear();
         order.clear();
     }
@@ -114,6 +114,6 @@ final class OutboxRecorder implements RelayHook, RecordedMessages {
     }
 
     private Stream<OutboxStore> stores() {
-        return context.getBeanProvider(OutboxStores.class).stream().flatMap(stores -> stores.all().stream());
+        return context.getBeanProvider(OutboxStores.class).stream().flatMap(stores -> stores.inUse().stream());
     }
 }

@@ -9,7 +9,7 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Publishes and consumes the "transferred" event. This is plain JMS code: with {@code concordat-outbox} on the class path, the message is stored in the branch and leaves only after the commit. Thread-safe.
+ * Publishes and consumes the "transferred" event. This is plain JMS code: the message is stored in the branch and leaves only after the commit. Thread-safe.
  */
 @Component
 @Profile("events")

@@ -28,6 +28,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.messaging.support.MessageBuilder;
 
 /** Sends through Spring Cloud Stream, and restarts the service before its messages are published. */
@@ -89,7 +90,7 @@ class StreamBridgeIT {
     }
 
     @Test
-    void failsEveryAsynchronousSend() {
+    void rejectsAsynchronousSendsOnlyInATransaction() {
         String topic = Kafka.newTopic();
         try (ConfigurableApplicationContext service = start(
                 topic,
@@ -99,8 +100,35 @@ class StreamBridgeIT {
             bridge.setAsync(true);
 
             for (String message : List.of("first", "second")) {
-                assertThatThrownBy(() -> bridge.send(topic, message)).hasMessageContaining("would bypass the outbox");
+                assertThatThrownBy(() -> service.getBean(Shop.Work.class).both(() -> bridge.send(topic, message)))
+                        .hasStackTraceContaining("would bypass the outbox");
             }
+            bridge.send(topic, "outside");
+
+            assertThat(BrokerCases.eventually().until(() -> Kafka.values(topic), values -> !values.isEmpty()))
+                    .containsExactly("outside");
+        }
+    }
+
+    @Test
+    void serviceWithoutTheTableStartsAndSendsOnlyOutsideTransactions() {
+        String topic = Kafka.newTopic();
+        String[] options = {
+            STREAM + "default-binder=kafka", STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString()
+        };
+        try (ConfigurableApplicationContext service = start(topic, options)) {
+            service.getBean(JdbcClient.class).sql("drop table concordat_outbox").update();
+        }
+
+        try (ConfigurableApplicationContext service =
+                start(topic, options[0], options[1], "--concordat.participant.initialize-schema=never")) {
+            StreamBridge bridge = service.getBean(StreamBridge.class);
+            assertThatThrownBy(() -> service.getBean(Shop.Work.class).both(() -> bridge.send(topic, "inside")))
+                    .hasStackTraceContaining("need the table concordat_outbox");
+            bridge.send(topic, "outside");
+
+            assertThat(BrokerCases.eventually().until(() -> Kafka.values(topic), values -> !values.isEmpty()))
+                    .containsExactly("outside");
         }
     }
 

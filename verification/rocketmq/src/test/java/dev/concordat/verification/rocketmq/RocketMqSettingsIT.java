@@ -13,15 +13,11 @@ import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Starts a service with and without the outbox for RocketMQ. */
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("long")
 class RocketMqSettingsIT {
 
@@ -34,12 +30,11 @@ class RocketMqSettingsIT {
     static class Application {}
 
     @Test
-    void sendWithoutTheOutboxLeavesWithOneWarning(CapturedOutput output) {
-        String setting = "--spring.autoconfigure.exclude=dev.concordat.outbox.autoconfigure.OutboxAutoConfiguration";
+    void sendLeavesImmediatelyIfTheOutboxIsTurnedOff() {
+        String setting = "--concordat.outbox.enabled=false";
         try (ConfigurableApplicationContext context = start(Broker.SHARED.address(), setting)) {
             RocketMQTemplate template = context.getBean(RocketMQTemplate.class);
             template.syncSend("orders", "outside");
-            assertThat(output).doesNotContain("bypass the outbox");
 
             List<MessageExt> beforeCommit = context.getBean(GlobalTransactionTemplate.class)
                     .execute(transaction -> {
@@ -48,11 +43,6 @@ class RocketMqSettingsIT {
                     });
 
             assertThat(beforeCommit).hasSize(3);
-            assertThat(output)
-                    .containsOnlyOnce("bypass the outbox")
-                    .contains(
-                            "dev.concordat:concordat-outbox",
-                            "bean=rocketMQTemplate, caller=" + getClass().getName());
         }
     }
 

@@ -55,6 +55,7 @@ public final class Linkage {
             "RocketMq*",
             "StreamCapture",
             "StreamBinder",
+            "StreamBindings",
             "OutboxAutoConfiguration$StreamConfiguration");
 
     // Tags of the constant pool (JVM specification, section 4.4).

@@ -105,6 +105,7 @@ public final class Outbox {
         if (scope.isReadOnly()) {
             throw Guards.WRITES.rejectWrite(scope, "it tried to send a message", null);
         }
+        held.get().requireTables();
 
         String id = scope.transaction() + ":"
                 + scope.branches()

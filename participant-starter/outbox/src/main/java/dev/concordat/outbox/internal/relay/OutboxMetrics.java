@@ -70,7 +70,7 @@ public final class OutboxMetrics implements MeterBinder {
         if (System.nanoTime() - measuredAt >= CACHE_TTL_NANOS) {
             try {
                 readings = relays.get().isRunning()
-                        ? stores.get().all().stream()
+                        ? stores.get().inUse().stream()
                                 .map(store -> new Reading(store.backlog(), store.heldBacklog()))
                                 .toList()
                         : null;

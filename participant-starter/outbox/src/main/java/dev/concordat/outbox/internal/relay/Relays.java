@@ -32,7 +32,8 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
     private final RelaySettings settings;
     private final LongAdder published = new LongAdder();
     private final Map<Route, Relay> relays = new ConcurrentHashMap<>();
-    private volatile @Nullable ScheduledExecutorService supervisor;
+    private volatile boolean running;
+    private @Nullable ScheduledExecutorService supervisor;
 
     private record Route(OutboxStore store, Channel channel) {}
 
@@ -57,11 +58,23 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
 
     @Override
     public synchronized void start() {
-        stores.locate();
+        running = true;
+        channels.setListener(this::supervise);
+        if (!channels.all().isEmpty()) {
+            stores.locateExisting();
+            supervise();
+            reconcileRoutes();
+        }
+    }
+
+    /** A service without a channel gets no table, thread or query. */
+    private synchronized void supervise() {
+        if (!running || supervisor != null) {
+            return;
+        }
         ScheduledExecutorService started =
                 Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("concordat-outbox-"));
         supervisor = started;
-        reconcileRoutes();
         var unused = started.scheduleWithFixedDelay(this::reconcileRoutes, 1, 1, TimeUnit.SECONDS);
     }
 
@@ -71,7 +84,7 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
             return;
         }
         Set<Route> routes = new HashSet<>();
-        stores.all().forEach(store -> channels.all().forEach(channel -> routes.add(new Route(store, channel))));
+        stores.withTable().forEach(store -> channels.all().forEach(channel -> routes.add(new Route(store, channel))));
         for (Route route : routes) {
             if (!relays.containsKey(route)) {
                 Relay relay = new Relay(route.store(), route.channel(), settings, published);
@@ -89,12 +102,12 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
 
     @Override
     public synchronized void stop() {
-        ScheduledExecutorService running = supervisor;
-        if (running == null) {
+        running = false;
+        if (supervisor == null) {
             return;
         }
+        supervisor.shutdownNow();
         supervisor = null;
-        running.shutdownNow();
         relays.values().forEach(Relay::shutdown);
         long deadline = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
         try {
@@ -110,7 +123,7 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
 
     @Override
     public boolean isRunning() {
-        return supervisor != null;
+        return running;
     }
 
     @Override

@@ -150,7 +150,7 @@ public final class HeldRows implements ParticipantResource {
             nextStepScan = System.nanoTime() + STEP_SCAN_INTERVAL.toNanos();
         }
         List<PreparedBranch> held = new ArrayList<>();
-        for (OutboxStore store : stores.all()) {
+        for (OutboxStore store : stores.inUse()) {
             try {
                 held.addAll(store.held(owner).branches(withSteps));
             } catch (DataAccessException e) {

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -20,6 +21,8 @@ import java.util.Set;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
@@ -27,6 +30,9 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Reaches the outbox of one database through the connections of phase two, which never join a transaction. Thread-safe. */
 public final class OutboxStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxStore.class);
+    private static final Duration MISSING_TABLE_INTERVAL = Duration.ofMinutes(1);
 
     private final DataSource dataSource;
 
@@ -38,6 +44,9 @@ public final class OutboxStore {
     private final SingletonSupplier<FenceTable> fence = SingletonSupplier.of(this::locateFence);
     private final Set<String> relayedChannels = new HashSet<>();
     private volatile @Nullable OutboxTable table;
+
+    /** When the table was last found missing, by {@link System#nanoTime()}. */
+    private volatile @Nullable Long missingAt;
 
     /**
      * The committed messages that have not been published.
@@ -60,10 +69,34 @@ public final class OutboxStore {
                 cached = OutboxTable.locate(connection, owner, create);
             } catch (SQLException e) {
                 throw new DataAccessResourceFailureException("Could not look up the table " + OutboxTable.NAME, e);
+            } catch (InvalidSettingException e) {
+                missingAt = System.nanoTime();
+                throw e;
             }
             table = cached;
         }
         return cached;
+    }
+
+    /** Whether the table is known to be missing. It is looked up once a minute, because a migration may add it. */
+    boolean lacksTable() {
+        Long checked = missingAt;
+        if (checked != null && table == null && System.nanoTime() - checked > MISSING_TABLE_INTERVAL.toNanos()) {
+            missingAt = System.nanoTime();
+            try {
+                findMissingTable();
+            } catch (InvalidSettingException | DataAccessResourceFailureException e) {
+                LOG.debug("The table of the outbox is still missing", e);
+            }
+        }
+        return checked != null && table == null;
+    }
+
+    /** Looks for a table that is known to be missing, and throws {@link InvalidSettingException} if it still is. */
+    void findMissingTable() {
+        if (missingAt != null) {
+            OutboxTable unused = table();
+        }
     }
 
     /** The name is qualified, because a connection that is shared with the application may have switched its schema. */

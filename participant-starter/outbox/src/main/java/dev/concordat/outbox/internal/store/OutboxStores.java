@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +27,19 @@ public final class OutboxStores {
     private final String owner;
     private final boolean create;
     private final Map<DataSource, OutboxStore> stores = new ConcurrentHashMap<>();
+    private final BooleanSupplier hasChannel;
+    private volatile boolean used;
 
     /**
      * Creates the stores lazily.
      *
      * @param databases returns the current connection pools of phase two
      * @param create whether a missing table is created
+     * @param hasChannel whether the service has a template or binder whose messages the outbox stores
      */
-    public OutboxStores(Supplier<List<DataSource>> databases, String owner, boolean create) {
+    public OutboxStores(
+            Supplier<List<DataSource>> databases, String owner, boolean create, BooleanSupplier hasChannel) {
+        this.hasChannel = hasChannel;
         this.databases = databases;
         this.owner = owner;
         this.create = create;
@@ -41,11 +47,46 @@ public final class OutboxStores {
 
     /** Returns one store per database. */
     public List<OutboxStore> all() {
+        used = true;
         List<DataSource> current = databases.get();
         stores.keySet().retainAll(current);
         return current.stream()
                 .map(database -> stores.computeIfAbsent(database, key -> new OutboxStore(key, owner, create)))
                 .toList();
+    }
+
+    /** Returns the stores whose table is not known to be missing. */
+    public List<OutboxStore> withTable() {
+        return all().stream().filter(store -> !store.lacksTable()).toList();
+    }
+
+    /** Returns the stores that may have rows. Has no effect on a service that has neither a channel nor a message. */
+    public List<OutboxStore> inUse() {
+        return used || hasChannel.getAsBoolean() ? withTable() : List.of();
+    }
+
+    /** Finds or creates the tables. A service may lack them, as long as it sends only outside global transactions. */
+    public void locateExisting() {
+        for (OutboxStore store : all()) {
+            try {
+                OutboxTable unused = store.table();
+            } catch (DataAccessResourceFailureException e) {
+                LOG.debug("A database is unreachable, so its outbox is looked up later", e);
+            } catch (InvalidSettingException e) {
+                LOG.info(
+                        "Sends in global transactions are rejected until the outbox has its table, problem={}",
+                        e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Looks again for the tables that are known to be missing.
+     *
+     * @throws InvalidSettingException if one still is
+     */
+    public void requireTables() {
+        stores.values().forEach(OutboxStore::findMissingTable);
     }
 
     /**

@@ -35,7 +35,7 @@ public final class StuckMessages {
                 row.getString(4),
                 row.getInt(5),
                 row.getString(6));
-        return stores.all().stream()
+        return stores.inUse().stream()
                 .flatMap(store -> query(
                         store,
                         "message_id, channel, destination, message_key, attempts, last_error",
@@ -65,7 +65,7 @@ public final class StuckMessages {
     /** Rows are changed by id, because a scan in InnoDB would wait for the rows of prepared branches. */
     private int change(Filter filter, BiConsumer<OutboxStore, List<Long>> action) {
         int changed = 0;
-        for (OutboxStore store : stores.all()) {
+        for (OutboxStore store : stores.inUse()) {
             List<Long> ids = query(store, "id", filter, Integer.MAX_VALUE, (row, number) -> row.getLong(1));
             action.accept(store, ids);
             changed += ids.size();

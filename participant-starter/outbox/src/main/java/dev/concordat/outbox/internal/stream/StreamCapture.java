@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +30,12 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
     private static final String PREFIX = "stream:";
 
     private final ListableBeanFactory beans;
+    private final StreamBindings bindings;
     private final Map<String, BinderChannel> channels = new ConcurrentHashMap<>();
 
     /** Creates the listener. */
-    public StreamCapture(ListableBeanFactory beans) {
+    public StreamCapture(ListableBeanFactory beans, StreamBindings bindings) {
+        this.bindings = bindings;
         this.beans = beans;
     }
 
@@ -71,6 +72,7 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
         var application =
                 (ProducerMessageHandlerCustomizer<MessageHandler>) StreamMember.CUSTOMIZER.getUnlessForeign(binder);
         if (application == null) {
+            bindings.onBypass();
             return;
         }
         BinderChannel channel = createChannel(PREFIX + name, binder);
@@ -80,11 +82,9 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
         ProducerMessageHandlerCustomizer<MessageHandler> capturing = (handler, destination) -> {
             application.configure(handler, destination);
             if (channel == null || isAsynchronous() || !channel.capture(handler, destination)) {
-
-                // Spring Cloud Stream only logs an exception here, after which an asynchronous send is lost.
-                throw new ServiceConfigurationError("Rejected the binding to '" + destination
-                        + "', because its messages would bypass the outbox. Use the Kafka or RabbitMQ (AMQP) binder"
-                        + " without StreamBridge.setAsync");
+                bindings.onBypass();
+            } else {
+                bindings.onCaptured();
             }
         };
         StreamMember.CUSTOMIZER.set(binder, capturing);

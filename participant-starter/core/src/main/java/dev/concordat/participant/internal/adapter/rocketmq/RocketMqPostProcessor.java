@@ -49,11 +49,13 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
             // Each of its targets is post-processed.
             return bean;
         }
-        if (producerType.isInstance(bean)) {
-            return withCheck(ProducerProxy.unwrap(bean), name);
-        }
-        if (templateType == null || !templateType.isInstance(bean)) {
+        boolean isProducer = producerType.isInstance(bean);
+        if (!(isProducer || (templateType != null && templateType.isInstance(bean)))
+                || capture().isEmpty()) {
             return bean;
+        }
+        if (isProducer) {
+            return withCheck(ProducerProxy.unwrap(bean), name);
         }
         replaceProducer(bean, name);
         return TransparentProxy.canExtend(ClassUtils.getUserClass(bean)) ? interceptSetter(bean, name) : bean;
@@ -85,23 +87,18 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
 
     private Object proxyFor(String template, Object given) {
         Object producer = ProducerProxy.unwrap(given);
-        Optional<MethodInterceptor> storing = capture().map(capture -> capture.register(template, producer));
-        if (storing.isEmpty()) {
-            return withCheck(producer, template);
-        }
         if (!TransparentProxy.canExtend(ClassUtils.getUserClass(producer))) {
             throw new InvalidSettingException(
                     "The outbox cannot store the messages of the RocketMQTemplate '" + template + "', because "
                             + producer.getClass().getName() + " is final or has a final method.",
                     "Remove the final modifiers.");
         }
-        return ProducerProxy.create(producer, storing.orElseThrow());
+        return ProducerProxy.create(producer, capture().orElseThrow().register(template, producer));
     }
 
     private Object withCheck(Object producer, String name) {
         if (TransparentProxy.canExtend(ClassUtils.getUserClass(producer))) {
-            return ProducerProxy.create(
-                    producer, new DirectSendCheck(name, capture().isPresent()));
+            return ProducerProxy.create(producer, new DirectSendCheck(name));
         }
         LOG.warn(
                 "A RocketMQ producer is final or has a final method, so its sends are not checked. Its messages are"
@@ -110,6 +107,7 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
         return producer;
     }
 
+    /** Returns empty if the outbox is turned off. */
     private Optional<ProducerCapture> capture() {
         return Optional.ofNullable(beans.getBeanProvider(ProducerCapture.class).getIfAvailable());
     }

@@ -1,4 +1,4 @@
-/** Intercepts RocketMQ's producers, so that the outbox can store their messages, or else the starter warns of them. */
+/** Intercepts RocketMQ's producers, so that the outbox can store their messages. */
 @NullMarked
 package dev.concordat.participant.internal.adapter.rocketmq;
 

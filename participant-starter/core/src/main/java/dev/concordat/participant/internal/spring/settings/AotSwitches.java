@@ -17,7 +17,6 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 
 /**
  * Applies the switches of the running application to the beans that Spring AOT chose in the build (ADR 86). A bean
@@ -28,7 +27,6 @@ public final class AotSwitches implements BeanDefinitionRegistryPostProcessor, E
 
     private static final String ENABLED = "concordat.enabled";
     private static final String OUTBOX_ENABLED = "concordat.outbox.enabled";
-    private static final String OUTBOX = "dev.concordat.outbox.OutboxHeaders";
     private static final Logger LOG = LoggerFactory.getLogger(AotSwitches.class);
 
     /** Every property that a {@code @ConditionalOnProperty} of the starter or the outbox reads. */
@@ -36,8 +34,7 @@ public final class AotSwitches implements BeanDefinitionRegistryPostProcessor, E
             ENABLED,
             AotSwitches::onUnlessFalse,
             OUTBOX_ENABLED,
-            (environment, name) ->
-                    ClassUtils.isPresent(OUTBOX, null) ? onUnlessFalse(environment, name) : "without effect",
+            AotSwitches::onUnlessFalse,
             "concordat.discovery.type",
             (environment, name) -> "etcd".equalsIgnoreCase(environment.getProperty(name)) ? "etcd" : "unset",
             "spring.reactor.context-propagation",

@@ -100,8 +100,8 @@ final class SynchronizationClassifier {
                     && SENDS_AFTER_COMMIT.get(callback.getClass())) {
                 throw new IllegalTransactionStateException("This local transaction is rejected, because "
                         + callback.getClass().getName()
-                        + " would commit a non-JDBC resource before the global transaction is decided. Add"
-                        + " dev.concordat:concordat-outbox, and send through a template bean");
+                        + " would commit a non-JDBC resource before the global transaction is decided. Send"
+                        + " through a template bean, with concordat.outbox.enabled=true");
             }
         }
     }
@@ -111,7 +111,7 @@ final class SynchronizationClassifier {
             if (sendsAfterCommit(type)) {
                 LOG.warn(
                         "A non-JDBC resource commits with the local transaction, when the branch is prepared, and is"
-                                + " not rolled back if the global transaction aborts. Add dev.concordat:concordat-outbox, and send through a template bean, type={}",
+                                + " not rolled back if the global transaction aborts. Send through a template bean, with concordat.outbox.enabled=true, type={}",
                         type.getName());
             }
             return false;

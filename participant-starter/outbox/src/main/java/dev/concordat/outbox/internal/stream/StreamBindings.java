@@ -1,0 +1,66 @@
+package dev.concordat.outbox.internal.stream;
+
+import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.stream.binding.BindingService;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageChannel;
+import org.springframework.messaging.support.ChannelInterceptor;
+import org.springframework.messaging.support.InterceptableChannel;
+
+/**
+ * Rejects the sends of a global transaction to the output bindings whose messages the outbox cannot store. Those bindings keep
+ * working outside global transactions. Thread-safe.
+ */
+public final class StreamBindings implements BeanPostProcessor {
+
+    /** Set if the outbox has captured the binding that this thread is creating. */
+    private final ThreadLocal<@Nullable Boolean> captured = new ThreadLocal<>();
+
+    /** A binding that is retried later, on another thread, is not known to be captured. It is trusted if all others are. */
+    private volatile boolean anyBypasses;
+
+    void onCaptured() {
+        captured.set(true);
+    }
+
+    void onBypass() {
+        anyBypasses = true;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof BindingService ? TemplatePostProcessor.proxy(bean, this::intercept) : bean;
+    }
+
+    private @Nullable Object intercept(MethodInvocation call) throws Throwable {
+        if (!call.getMethod().getName().equals("bindProducer")
+                || !(call.getArguments()[0] instanceof InterceptableChannel output)) {
+            return call.proceed();
+        }
+        captured.remove();
+        Object binding = call.proceed();
+        if (captured.get() == null) {
+            output.addInterceptor(0, new Rejection());
+        }
+        return binding;
+    }
+
+    private final class Rejection implements ChannelInterceptor {
+
+        @Override
+        public Message<?> preSend(Message<?> message, MessageChannel channel) {
+            if (anyBypasses && BranchScope.current().isPresent()) {
+                throw Outbox.refusal(
+                        "the send to " + channel + " is rejected, because it would bypass the outbox. Use the"
+                                + " Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync, or give up atomicity by sending"
+                                + " in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
+            }
+            return message;
+        }
+    }
+}
