@@ -82,7 +82,8 @@ class ReactorDefaultTest {
     }
 
     private static boolean joins(MockEnvironment environment) {
-        return ScopeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
+        return ScopeConfiguration.concordatScopePolicy(
+                        environment, Signatures.NONE, new OutgoingCalls(new PropagationHosts(List.of(), List.of())))
                 .joinsSubscriptions();
     }
 }

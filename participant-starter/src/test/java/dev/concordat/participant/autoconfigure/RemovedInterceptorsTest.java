@@ -6,6 +6,7 @@ import static org.mockito.Mockito.mock;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -56,7 +57,6 @@ import org.springframework.web.reactive.function.client.WebClient;
 @ExtendWith(OutputCaptureExtension.class)
 class RemovedInterceptorsTest {
 
-    private static final String NOT_PROPAGATED = "interceptor or filter was removed, so the call does not participate";
     private static final String STILL_PARTICIPATES = "but its calls still participate";
     private static final ClientHttpRequestInterceptor TOKEN = (request, body, next) -> next.execute(request, body);
 
@@ -150,42 +150,50 @@ class RemovedInterceptorsTest {
 
         assertThat(received).hasSize(6).containsOnly(TransactionHeader.NAME);
         assertThat(count(output, STILL_PARTICIPATES)).isEqualTo(3);
-        assertThat(output).doesNotContain(NOT_PROPAGATED);
     }
 
     @Test
-    void clientThatCannotBeRestoredWarnsOnceInATransaction(CapturedOutput output) {
+    void clientThatCannotBeRestoredIsRejectedInATransaction() {
         run(beans -> {
             RestTemplateBuilder templates =
                     beans.getBean(RestTemplateBuilder.class).requestFactory(() -> new SimpleClientHttpRequestFactory());
             RestTemplate cleared = templates.build();
             cleared.setInterceptors(List.of());
-            RestClient.Builder clients = beans.getBean(RestClient.Builder.class)
-                    .requestFactory(new SimpleClientHttpRequestFactory())
-                    .requestInterceptors(List::clear);
             List<Consumer<String>> callers = List.of(
                     caller(cleared),
                     caller(templates.customizers(List.of()).build()),
-                    caller(clients.build()),
-                    caller(clients.clone().requestInterceptor(TOKEN).build()),
                     caller(beans.getBean(WebClient.Builder.class)
                             .filters(List::clear)
                             .build()),
                     caller(beans.getBean(WebClient.class)));
 
             for (Consumer<String> client : callers) {
-                long before = count(output, NOT_PROPAGATED);
                 client.accept(listed);
                 assertThat(abortOf(() -> client.accept(excluded))).isEmpty();
-                assertThat(count(output, NOT_PROPAGATED)).isEqualTo(before);
 
-                assertThat(abortOf(() -> List.of(listed, listed).forEach(client)))
-                        .isEmpty();
-                assertThat(count(output, NOT_PROPAGATED)).isEqualTo(before + 1);
+                assertThat(abortOf(() -> assertThatThrownBy(() -> client.accept(listed))
+                                .isInstanceOf(BranchRefusedException.class)
+                                .hasMessageContainingAll("was removed", "excluded-hosts")))
+                        .isPresent();
             }
         });
 
-        assertThat(received).containsOnly("none");
+        assertThat(received).hasSize(8).containsOnly("none");
+    }
+
+    @Test
+    void clearedRestClientParticipatesWithItsOwnRequestFactory() {
+        run(beans -> {
+            RestClient.Builder clients = beans.getBean(RestClient.Builder.class)
+                    .requestFactory(new SimpleClientHttpRequestFactory())
+                    .requestInterceptors(List::clear);
+
+            assertThat(abortOf(() -> Stream.of(clients, clients.clone().requestInterceptor(TOKEN))
+                            .forEach(builder -> caller(builder.build()).accept(listed + "/participant"))))
+                    .isEmpty();
+        });
+
+        assertThat(received).hasSize(2).containsOnly(TransactionHeader.NAME);
     }
 
     @Test
@@ -207,7 +215,7 @@ class RemovedInterceptorsTest {
                     .isEmpty();
         });
 
-        assertThat(output).doesNotContain(NOT_PROPAGATED, STILL_PARTICIPATES);
+        assertThat(output).doesNotContain(STILL_PARTICIPATES);
     }
 
     private void run(Consumer<ApplicationContext> test) {

@@ -117,6 +117,16 @@ class CallsIT {
         http = travel.bean(RestClient.class);
     }
 
+    @Test
+    void callOfAClientThatIsNotABeanIsRejected() {
+        RestTemplate plain = new RestTemplate();
+
+        assertThatThrownBy(() -> journeys.run(() -> plain.postForEntity(hotel.url("/write/room"), null, String.class)))
+                .hasStackTraceContaining("its client does not carry the transaction");
+
+        assertThat(hotel.notes()).isEmpty();
+    }
+
     @Nested
     class FailedCall {
 

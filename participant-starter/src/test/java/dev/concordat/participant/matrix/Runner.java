@@ -30,7 +30,8 @@ enum Runner {
     private static final ExecutorService SCHEDULED = started(Executors.newScheduledThreadPool(1, Runner::daemon));
     private static final Timer TIMERS = new Timer(true);
     private static final Executor SPRING = started(springExecutor());
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
 
     private static Thread daemon(Runnable task) {
         Thread thread = new Thread(task);

@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.httpcomponents.HttpComponentsBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.jdkhttp.JdkClientBeanPostProcessor;
+import dev.concordat.participant.internal.adapter.jdkhttp.ProxySelectorInstaller;
 import dev.concordat.participant.internal.adapter.okhttp.OkHttpBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.springweb.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.webflux.WebClientBeanPostProcessor;
@@ -30,6 +31,11 @@ import reactor.core.publisher.Mono;
 @AutoConfiguration(after = ConcordatAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 class ConcordatClientsAutoConfiguration {
+
+    @Bean
+    static ProxySelectorInstaller concordatProxySelectorInstaller() {
+        return new ProxySelectorInstaller();
+    }
 
     @Bean
     @ConditionalOnMissingBean

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.context.LogContext;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
+import dev.concordat.participant.propagation.OutgoingCalls;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
@@ -43,13 +44,13 @@ class ScopeConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    static ScopePolicy concordatScopePolicy(Environment environment, Signatures signatures) {
-
+    static ScopePolicy concordatScopePolicy(Environment environment, Signatures signatures, OutgoingCalls calls) {
         return new ScopePolicy(
                 propagatesInReactor(environment),
                 RequiresNewProperties.read(environment).requiresNew(),
                 signatures,
-                new LogContext(MdcProperties.readKey(environment)));
+                new LogContext(MdcProperties.readKey(environment)),
+                calls.opener()::needsHook);
     }
 
     private static boolean propagatesInReactor(Environment environment) {

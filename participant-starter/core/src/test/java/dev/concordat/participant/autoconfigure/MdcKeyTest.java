@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.propagation.OutgoingCalls;
+import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +33,9 @@ class MdcKeyTest {
                 System::nanoTime);
         scope.setPolicy(
                 ScopeConfiguration.concordatScopePolicy(
-                        new MockEnvironment().withProperty("concordat.mdc-key", value), Signatures.NONE),
+                        new MockEnvironment().withProperty("concordat.mdc-key", value),
+                        Signatures.NONE,
+                        new OutgoingCalls(new PropagationHosts(List.of(), List.of()))),
                 false);
         MDC.clear();
 

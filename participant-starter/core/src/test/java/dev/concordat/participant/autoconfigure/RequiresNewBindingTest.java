@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
 import dev.concordat.participant.internal.transaction.context.Signatures;
+import dev.concordat.participant.propagation.OutgoingCalls;
+import dev.concordat.participant.propagation.PropagationHosts;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,8 @@ class RequiresNewBindingTest {
     private static final String NAME = "concordat.participant.requires-new";
 
     private static RequiresNew.@Nullable Mode modeOf(MockEnvironment environment) {
-        return ScopeConfiguration.concordatScopePolicy(environment, Signatures.NONE)
+        return ScopeConfiguration.concordatScopePolicy(
+                        environment, Signatures.NONE, new OutgoingCalls(new PropagationHosts(List.of(), List.of())))
                 .requiresNew();
     }
 

@@ -4,6 +4,7 @@ import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -60,8 +61,12 @@ public final class Applications {
 
     /** Returns the body of a GET at the shared coordinator. */
     public static String get(String path) {
-        try (InputStream body =
-                SharedServers.shared().coordinator().resolve(path).toURL().openStream()) {
+        try (InputStream body = SharedServers.shared()
+                .coordinator()
+                .resolve(path)
+                .toURL()
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

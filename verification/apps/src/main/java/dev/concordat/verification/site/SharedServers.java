@@ -12,6 +12,7 @@ import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -128,7 +129,8 @@ public final class SharedServers {
         try (InputStream body = coordinator
                 .resolve("/v1/transactions?participant=" + participant)
                 .toURL()
-                .openStream()) {
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
             return JsonMapper.shared()
                     .readTree(body)
                     .path("items")

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalDeadlockException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.stack.Cluster;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -184,8 +184,11 @@ class DeadlockClustersIT {
     }
 
     private static JsonNode get(URI coordinator, String path) {
-        return Objects.requireNonNull(
-                RestClient.create(coordinator).get().uri(path).exchange((request, response) -> JsonMapper.shared()
-                        .readTree(response.getBody())));
+        return Objects.requireNonNull(UnseenClient.builder()
+                .baseUrl(coordinator)
+                .build()
+                .get()
+                .uri(path)
+                .exchange((request, response) -> JsonMapper.shared().readTree(response.getBody())));
     }
 }

@@ -9,6 +9,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,7 +133,9 @@ class DeadlockIT {
     @Test
     void victimThatLearnsOfTheAbortFromItsCommitGetsTheCycle() {
         int account = ledgers.newAccount();
-        RestClient coordinator = RestClient.create(SharedServers.shared().coordinator());
+        RestClient coordinator = UnseenClient.builder()
+                .baseUrl(SharedServers.shared().coordinator())
+                .build();
 
         assertThatThrownBy(() -> ledgers.bean(0, GlobalTransactionTemplate.class)
                         .execute(GlobalTransactionOptions.DEFAULTS, transaction -> {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +50,7 @@ class LockAdaptersIT {
     /** Ends a lock without its holder's knowledge. */
     private static void revoke(String name) {
         String url = SharedServers.shared().coordinator() + "/v1/locks/" + name;
-        RestClient http = RestClient.create();
+        RestClient http = UnseenClient.builder().build();
         Object token = Objects.requireNonNull(http.get().uri(url).retrieve().body(Map.class))
                 .get("token");
         http.delete().uri(url + "?token=" + token).retrieve().toBodilessEntity();
@@ -82,7 +83,8 @@ class LockAdaptersIT {
             await().until(() -> election.getContext().isLeader());
             Future<Optional<TimedLock>> rival =
                     ledgers.threads.submit(() -> others.tryAcquire("leader", MINUTE, MINUTE));
-            await().untilAsserted(() -> assertThat(RestClient.create()
+            await().untilAsserted(() -> assertThat(UnseenClient.builder()
+                            .build()
                             .get()
                             .uri(SharedServers.shared().coordinator() + "/v1/locks/leader")
                             .retrieve()

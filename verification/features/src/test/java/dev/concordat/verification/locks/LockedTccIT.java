@@ -9,6 +9,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.SharedServers;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.client.HttpClientErrorException;
-import org.springframework.web.client.RestClient;
 
 /** Tests that the next holder of a lock never sees a TCC try that is still to be cancelled. */
 @ExtendWith(Ledgers.Shared.class)
@@ -121,7 +121,9 @@ class LockedTccIT {
     }
 
     private static void postToTransaction(String operation, String body) {
-        RestClient.create(SharedServers.shared().coordinator())
+        UnseenClient.builder()
+                .baseUrl(SharedServers.shared().coordinator())
+                .build()
                 .post()
                 .uri(
                         "/v1/transactions/{id}/" + operation,

@@ -13,6 +13,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,8 +112,10 @@ class ProbeClustersIT {
     }
 
     private static Optional<String> status(URI cluster, String transaction) {
-        try (InputStream body =
-                cluster.resolve("/v1/transactions/" + transaction).toURL().openStream()) {
+        try (InputStream body = cluster.resolve("/v1/transactions/" + transaction)
+                .toURL()
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
             return Optional.of(JsonMapper.shared().readTree(body).path("status").asString());
         } catch (FileNotFoundException unknown) {
             return Optional.empty();

@@ -12,6 +12,7 @@ import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,7 @@ class ProbeGrpcClient implements AutoCloseable {
     private static int portOf(URI instance) {
         try {
             URLConnection connection =
-                    URI.create(instance + "/grpc-port").toURL().openConnection();
+                    URI.create(instance + "/grpc-port").toURL().openConnection(Proxy.NO_PROXY);
             connection.setReadTimeout((int) ProbeApplication.READ_TIMEOUT.toMillis());
             try (InputStream body = connection.getInputStream()) {
                 return Integer.parseInt(new String(body.readAllBytes(), StandardCharsets.UTF_8));

@@ -13,6 +13,7 @@ import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.LocalPostgres;
@@ -36,7 +37,6 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.core.simple.SimpleJdbcCall;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.web.client.RestClient;
 
 /** Tests consistent reads on PostgreSQL, with the coordinator of the test kit. */
 @Tag("postgresql")
@@ -85,7 +85,8 @@ class PostgresReadsIT extends ConsistentReadCases {
                     .flatMap(BranchScope::snapshot)
                     .orElseThrow()
                     .format();
-            return Objects.requireNonNull(RestClient.create()
+            return Objects.requireNonNull(UnseenClient.builder()
+                    .build()
                     .get()
                     .uri("http://127.0.0.1:" + a.port() + "/jdbc")
                     .header(ReadOnlyHeader.NAME, header.replaceAll("\\.[0-9a-f]{16}", "." + hash))
@@ -190,7 +191,8 @@ class PostgresReadsIT extends ConsistentReadCases {
     @ExtendWith(OutputCaptureExtension.class)
     void readThroughAClientWithoutPropagationLogsAWarning(CapturedOutput output) throws Exception {
         read(front, BOTH.withName("propagated"), () -> front.call(a, "jdbc"));
-        read(front, BOTH.withName("hand-built"), () -> RestClient.create()
+        read(front, BOTH.withName("hand-built"), () -> UnseenClient.builder()
+                .build()
                 .get()
                 .uri("http://127.0.0.1:" + a.port() + "/jdbc")
                 .retrieve()

@@ -22,6 +22,7 @@ import dev.concordat.participant.propagation.GrpcServerPropagation;
 import dev.concordat.participant.tcc.CannotCancelException;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
@@ -102,7 +103,7 @@ class SagaIT {
     private final Agency otherAgency = HOTELS.getBean(Agency.class);
     private final GlobalTransactionTemplate global = AGENCY.getBean(GlobalTransactionTemplate.class);
     private final RestClient coordinator =
-            RestClient.create(SharedServers.shared().coordinator());
+            UnseenClient.builder().baseUrl(SharedServers.shared().coordinator()).build();
 
     private static Database database() {
         Database database = SharedServers.shared().createDatabase("sagas");

@@ -14,6 +14,7 @@ import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.id.TransactionIds;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
@@ -49,7 +50,6 @@ import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 
 /** Suspends and resumes sagas at real coordinators: after failures, with locks and at two clusters. */
@@ -346,7 +346,7 @@ class SuspendedSagaIT {
 
     private static JsonNode get(String url) {
         return Objects.requireNonNull(
-                RestClient.create().get().uri(url).retrieve().body(JsonNode.class));
+                UnseenClient.builder().build().get().uri(url).retrieve().body(JsonNode.class));
     }
 
     private static JsonNode view(String id) {

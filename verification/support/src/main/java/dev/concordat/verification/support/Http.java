@@ -115,7 +115,11 @@ public final class Http {
     }
 
     private static HttpClient.Builder builder(Duration connectTimeout) {
-        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connectTimeout);
+        // Without the default selector, a request on a thread with a transaction is not rejected.
+        return HttpClient.newBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connectTimeout);
     }
 
     private static HttpRequest.Builder withBody(String method, URI url, String contentType, String body) {

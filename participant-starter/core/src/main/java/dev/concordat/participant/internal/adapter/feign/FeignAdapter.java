@@ -1,8 +1,10 @@
 package dev.concordat.participant.internal.adapter.feign;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
+import dev.concordat.participant.internal.transaction.outgoing.AsyncRequests;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CallTarget;
 import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
@@ -44,11 +46,32 @@ public final class FeignAdapter {
     public Client enrich(Client client) {
         return (request, options) -> {
             ApplicationCall whole = new ApplicationCall();
-            return watch(whole, whole.watch(() -> execute(whole, client, request, options)));
+            try (OwnRequests own = OwnRequests.begin()) {
+                return watch(whole, whole.watch(() -> execute(whole, client, request, options)));
+            }
         };
     }
 
     public AsyncClient<Object> enrich(AsyncClient<Object> client) {
+        AsyncClient<Object> propagating = propagating(client);
+        return (request, options, context) -> {
+            BranchScope scope = BranchScope.current().orElse(null);
+            if (scope == null) {
+                return propagating.execute(request, options, context);
+            }
+            AsyncRequests requests = AsyncRequests.begin(scope);
+            try {
+                return propagating
+                        .execute(request, options, context)
+                        .whenComplete((response, thrown) -> requests.end());
+            } catch (Throwable e) {
+                requests.end();
+                throw e;
+            }
+        };
+    }
+
+    private AsyncClient<Object> propagating(AsyncClient<Object> client) {
         return (request, options, context) -> {
             Optional<OutgoingCall> opened = open(request);
             if (opened.isEmpty()) {

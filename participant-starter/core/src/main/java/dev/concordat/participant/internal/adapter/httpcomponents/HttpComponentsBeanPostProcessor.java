@@ -6,7 +6,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.async.HttpAsyncClient;
 import org.apache.hc.client5.http.classic.HttpClient;
+import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
@@ -31,7 +33,10 @@ public final class HttpComponentsBeanPostProcessor implements BeanPostProcessor 
             insert(name, handlers, handlersToAdd(async));
             ExecChains.replace(bean, handlers);
         }
-        return bean;
+        if (bean instanceof CloseableHttpAsyncClient client) {
+            return new AsyncClientWrapper(client);
+        }
+        return bean instanceof CloseableHttpClient client ? new ClassicClientWrapper(client) : bean;
     }
 
     /** A generated subclass is a mock or a proxy. */

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.jdkhttp;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
@@ -35,10 +36,12 @@ public final class JdkHttpAdapter {
             throws IOException, InterruptedException {
         Optional<OutgoingCall> opened = open(request);
         if (opened.isEmpty()) {
-            return delegate.send(withoutCopies(request), handler);
+            try (OwnRequests own = OwnRequests.begin()) {
+                return delegate.send(withoutCopies(request), handler);
+            }
         }
         OutgoingCall call = opened.get();
-        try {
+        try (OwnRequests own = OwnRequests.begin()) {
             HttpResponse<T> response = delegate.send(withHeader(request, call), WatchedBody.of(handler, call));
             recordResponse(call, response);
             return response;
@@ -54,11 +57,13 @@ public final class JdkHttpAdapter {
             HttpResponse.@Nullable PushPromiseHandler<T> pushes) {
         Optional<OutgoingCall> opened = open(request);
         if (opened.isEmpty()) {
-            return delegate.sendAsync(withoutCopies(request), handler, pushes);
+            try (OwnRequests own = OwnRequests.begin()) {
+                return delegate.sendAsync(withoutCopies(request), handler, pushes);
+            }
         }
         OutgoingCall call = opened.get();
         CompletableFuture<HttpResponse<T>> exchange;
-        try {
+        try (OwnRequests own = OwnRequests.begin()) {
             exchange = delegate.sendAsync(withHeader(request, call), WatchedBody.of(handler, call), pushes);
         } catch (Throwable e) {
             call.onFailure(e);

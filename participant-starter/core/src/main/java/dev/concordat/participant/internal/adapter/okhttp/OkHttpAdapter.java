@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.okhttp;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
@@ -114,7 +115,7 @@ public final class OkHttpAdapter {
         BranchScope.Binding binding = call.map(found -> found.origin().bind())
                 .orElseGet(() -> seenAtStart && task.isPresent() ? BranchScope.bindNone() : () -> {});
         boolean keepBound = task.isPresent();
-        try {
+        try (OwnRequests own = OwnRequests.begin()) {
             rejectWebSocket(chain.request());
             if (task.isPresent()
                     && call.isPresent()

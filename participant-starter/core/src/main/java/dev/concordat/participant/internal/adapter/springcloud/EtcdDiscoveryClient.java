@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.springcloud;
 
 import dev.concordat.participant.internal.coordinator.discovery.EtcdRegistry;
+import dev.concordat.participant.internal.support.OwnRequests;
 import java.util.List;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
@@ -23,14 +24,18 @@ public final class EtcdDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String service) {
-        return registry.entries(service).stream()
-                .<ServiceInstance>map(entry -> new DefaultServiceInstance(
-                        entry.id(), service, entry.url().getHost(), entry.port(), entry.secure(), entry.metadata()))
-                .toList();
+        try (OwnRequests own = OwnRequests.begin()) {
+            return registry.entries(service).stream()
+                    .<ServiceInstance>map(entry -> new DefaultServiceInstance(
+                            entry.id(), service, entry.url().getHost(), entry.port(), entry.secure(), entry.metadata()))
+                    .toList();
+        }
     }
 
     @Override
     public List<String> getServices() {
-        return registry.services();
+        try (OwnRequests own = OwnRequests.begin()) {
+            return registry.services();
+        }
     }
 }

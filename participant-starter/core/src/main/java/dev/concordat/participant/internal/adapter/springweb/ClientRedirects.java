@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.springweb;
 
+import dev.concordat.participant.internal.adapter.httpcomponents.ClientWrapper;
 import dev.concordat.participant.internal.adapter.httpcomponents.ExecChains;
 import dev.concordat.participant.internal.adapter.httpcomponents.HttpComponentsMember;
 import dev.concordat.protocol.TransactionHeader;
@@ -56,7 +57,7 @@ public final class ClientRedirects {
         }
         return type.startsWith("Reactor")
                 ? SpringWebMember.NETTY_REDIRECTS.get(SpringWebMember.NETTY_CONFIG.get(client)) != null
-                : apache(client);
+                : apache(ClientWrapper.unwrap(client));
     }
 
     private static boolean apache(@Nullable Object client) {

@@ -29,7 +29,6 @@ final class InterceptorRestorer implements ClientHttpRequestInitializer {
     static void addTo(RestTemplate template, BranchPropagationInterceptor interceptor) {
         List<ClientHttpRequestInitializer> initializers = template.getClientHttpRequestInitializers();
         if (initializers.stream().noneMatch(InterceptorRestorer.class::isInstance)) {
-            // Before the fallback that all templates of a builder share, so that each template warns.
             initializers.add(0, new InterceptorRestorer(template, interceptor));
         }
     }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.springweb;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
@@ -47,7 +48,10 @@ public final class SpringWebAdapter {
         ApplicationCall whole = request.getAttributes().get(CallFailures.ATTRIBUTE) instanceof ApplicationCall earlier
                 ? earlier
                 : new ApplicationCall();
-        ClientHttpResponse response = whole.watch(() -> followRedirects(whole, request, body, execution));
+        ClientHttpResponse response;
+        try (OwnRequests own = OwnRequests.begin()) {
+            response = whole.watch(() -> followRedirects(whole, request, body, execution));
+        }
         if (!whole.needsResult()) {
             return response;
         }
@@ -199,7 +203,9 @@ public final class SpringWebAdapter {
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         QueuedCalls.Watch queue = calls.queuedCalls().watch(call, address);
         ClientHttpResponse response;
-        try (KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
+        // An inner interceptor may have moved the request to another thread.
+        try (OwnRequests own = OwnRequests.begin();
+                KnownHeaders.Exchange sending = calls.knownHeaders().beginExchange(call.scope(), header)) {
             response = execution.execute(request, body);
         } catch (Throwable e) {
             queue.onNoResponse();

@@ -56,18 +56,15 @@ final class WatchedRestClient implements InvocationHandler {
             return proxy == arguments[0] || target == arguments[0];
         }
         if (target instanceof RestClient.Builder builder && method.getName().equals("build")) {
-            // A copy would end Spring's sharing of the builder's lists with its clients. These steps are safe in
-            // concurrent builds, because all write equivalent values and none resizes a list.
-            RestClients.observeOnlyOuterInterceptors(builder);
-            FallbackInterceptor.update(builder);
+            // A copy would end Spring's sharing of the builder's lists with its clients, so an intact builder is
+            // changed in place. That is safe in concurrent builds, because all write equivalent values.
+            RestClient.Builder intact = FallbackInterceptor.restore(builder);
+            RestClients.observeOnlyOuterInterceptors(intact);
+            return decorate(intact.build());
         }
         try {
             Object result = AopUtils.invokeJoinpointUsingReflection(
                     target, method, arguments == null ? new Object[0] : arguments);
-            HttpRequest executed = executing.get(Thread.currentThread());
-            if (executed != null) {
-                FallbackInterceptor.warnIfMissed(executed);
-            }
             if (result == null) {
                 return null;
             }

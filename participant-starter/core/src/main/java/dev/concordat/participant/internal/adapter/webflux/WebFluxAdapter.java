@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.KnownHeaders;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
+import dev.concordat.participant.internal.transaction.outgoing.AsyncRequests;
 import dev.concordat.participant.internal.transaction.outgoing.CallOpener;
 import dev.concordat.participant.internal.transaction.outgoing.CopiedHeaders;
 import dev.concordat.participant.internal.transaction.outgoing.InnerRequests;
@@ -100,8 +101,15 @@ public final class WebFluxAdapter {
             }
             ApplicationCall whole =
                     request.attribute(CALL).orElse(null) instanceof ApplicationCall outer ? outer : newCall(context);
-            Mono<ClientResponse> response =
-                    WatchedClientResponse.of(exchange(scope(request, context), whole, request, next, 0), whole);
+            BranchScope scope = scope(request, context);
+            Mono<ClientResponse> response = WatchedClientResponse.of(
+                    scope == null
+                            ? exchange(null, whole, request, next, 0)
+                            : Mono.using(
+                                    () -> AsyncRequests.begin(scope),
+                                    requests -> exchange(scope, whole, request, next, 0),
+                                    AsyncRequests::end),
+                    whole);
             // A call that a filter makes through another client is none of its own client's requests.
             return inAnotherCall ? response.contextWrite(inherited -> inherited.delete(InnermostFilter.KEY)) : response;
         });

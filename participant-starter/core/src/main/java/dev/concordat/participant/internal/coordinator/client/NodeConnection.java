@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.coordinator.client;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.protocol.internal.TlsSource;
 import dev.concordat.protocol.internal.discovery.AddressRange;
 import java.io.IOException;
@@ -93,7 +94,10 @@ final class NodeConnection {
     /** An HTTP proxy would resolve the name itself, so it cannot reach one particular address. */
     private static Proxy proxyOf(Endpoint node) {
         ProxySelector selector = ProxySelector.getDefault();
-        List<Proxy> proxies = selector == null ? List.of() : selector.select(node.url());
+        List<Proxy> proxies;
+        try (OwnRequests own = OwnRequests.begin()) {
+            proxies = selector == null ? List.of() : selector.select(node.url());
+        }
         Proxy proxy = proxies.isEmpty() ? Proxy.NO_PROXY : proxies.get(0);
         return proxy.type() == Proxy.Type.HTTP && node.address() != null ? Proxy.NO_PROXY : proxy;
     }

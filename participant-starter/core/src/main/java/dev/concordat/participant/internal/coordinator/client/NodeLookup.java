@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.coordinator.client;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.protocol.internal.discovery.AddressRange;
 import java.net.InetAddress;
 import java.net.Proxy;
@@ -41,10 +42,12 @@ final class NodeLookup {
     }
 
     List<Endpoint> find() {
-        readRegistry();
         Map<URI, List<Endpoint>> found = new LinkedHashMap<>();
-        Stream.concat(source.urls().stream(), registered.stream())
-                .forEach(url -> found.computeIfAbsent(url, this::resolve));
+        try (OwnRequests own = OwnRequests.begin()) {
+            readRegistry();
+            Stream.concat(source.urls().stream(), registered.stream())
+                    .forEach(url -> found.computeIfAbsent(url, this::resolve));
+        }
         resolved = found;
         return found.values().stream().flatMap(List::stream).distinct().toList();
     }

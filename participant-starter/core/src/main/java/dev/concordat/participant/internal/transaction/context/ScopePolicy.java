@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import java.net.URI;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,18 +11,20 @@ import org.jspecify.annotations.Nullable;
  * @param requiresNew what a local {@code REQUIRES_NEW} means; null if the service has not chosen
  * @param signatures signs the context of outgoing calls
  * @param logContext puts the transaction's id into the logging context
+ * @param needsHook whether a request to an address is rejected if its client lacks the starter's hook
  */
 public record ScopePolicy(
         boolean joinsSubscriptions,
         RequiresNew.@Nullable Mode requiresNew,
         Signatures signatures,
-        LogContext logContext) {
+        LogContext logContext,
+        Predicate<URI> needsHook) {
 
     public static final ScopePolicy DEFAULT = signing(Signatures.NONE);
 
-    /** Creates the settings of a service without {@code concordat.mdc-key}. */
+    /** Creates the settings of a service without {@code concordat.mdc-key} and without listed hosts. */
     public ScopePolicy(boolean joinsSubscriptions, RequiresNew.@Nullable Mode requiresNew, Signatures signatures) {
-        this(joinsSubscriptions, requiresNew, signatures, LogContext.DEFAULT);
+        this(joinsSubscriptions, requiresNew, signatures, LogContext.DEFAULT, address -> false);
     }
 
     /** Returns the default settings with these signatures. */

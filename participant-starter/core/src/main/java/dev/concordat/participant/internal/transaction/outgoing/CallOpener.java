@@ -297,6 +297,11 @@ public final class CallOpener {
         return hosts.classify(CallTarget.of(address)) == HostRules.Mode.LISTED;
     }
 
+    /** Whether a request must pass a hook, given the address with which its client queries a proxy selector. */
+    public boolean needsHook(URI address) {
+        return hosts.isCertainlyListed(CallTarget.of(address));
+    }
+
     public boolean isExcluded(URI address) {
         return hosts.classify(CallTarget.of(address)) == HostRules.Mode.EXCLUDED;
     }

@@ -40,13 +40,17 @@ record HostPattern(String host, int port, String path) {
     }
 
     boolean matches(CallTarget callTarget) {
-        boolean hostMatches = host.equals("*")
-                || host.equals(callTarget.host())
-                || (host.startsWith("*.") && callTarget.host().endsWith(host.substring(1)));
-        return hostMatches
-                && (port < 0 || port == callTarget.effectivePort())
+        return matchesServer(callTarget)
                 && (path.isEmpty()
                         || callTarget.path().equals(path)
                         || callTarget.path().startsWith(path + "/"));
+    }
+
+    /** Ignores the path. */
+    boolean matchesServer(CallTarget callTarget) {
+        boolean hostMatches = host.equals("*")
+                || host.equals(callTarget.host())
+                || (host.startsWith("*.") && callTarget.host().endsWith(host.substring(1)));
+        return hostMatches && (port < 0 || port == callTarget.effectivePort());
     }
 }

@@ -49,6 +49,16 @@ public final class HostRules {
                 : Mode.UNLISTED;
     }
 
+    /**
+     * Whether a request that is known only to a proxy selector is certain to go to a listed host. Apache HttpClient and OkHttp
+     * do not reveal its path, which may be an excluded one.
+     */
+    boolean isCertainlyListed(CallTarget callTarget) {
+        boolean mayBeExcluded = callTarget.path().length() <= 1
+                && excluded.stream().anyMatch(pattern -> pattern.matchesServer(callTarget));
+        return !mayBeExcluded && classify(callTarget) == Mode.LISTED;
+    }
+
     private static boolean matches(List<HostPattern> patterns, CallTarget callTarget) {
         return patterns.stream().anyMatch(pattern -> pattern.matches(callTarget));
     }
