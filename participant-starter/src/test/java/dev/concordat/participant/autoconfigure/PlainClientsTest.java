@@ -9,12 +9,16 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
+import feign.Feign;
+import feign.RequestLine;
+import jakarta.servlet.Filter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +33,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
@@ -39,15 +44,29 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.OrderComparator;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.mock.web.MockFilterChain;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.servlet.DispatcherServlet;
 
 /** Tests the detection of HTTP clients that are not beans, through the JVM's default proxy selector. */
 @Isolated
 class PlainClientsTest {
+
+    private static final String[] PROPERTIES = {
+        "spring.application.name=travel",
+        "concordat.propagation.accept-unsigned=true",
+        "concordat.coordinator.urls=" + ClosedPort.URL
+    };
 
     private final ProxySelector original = ProxySelector.getDefault();
     private final RecordingSelector own = new RecordingSelector();
@@ -58,10 +77,7 @@ class PlainClientsTest {
     private final List<Boolean> received = new CopyOnWriteArrayList<>();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withPropertyValues(
-                    "spring.application.name=travel",
-                    "concordat.propagation.accept-unsigned=true",
-                    "concordat.coordinator.urls=" + ClosedPort.URL)
+            .withPropertyValues(PROPERTIES)
             .withConfiguration(AutoConfigurations.of(
                     ConcordatAutoConfiguration.class,
                     ConcordatClientsAutoConfiguration.class,
@@ -145,6 +161,88 @@ class PlainClientsTest {
     }
 
     @Test
+    void interceptorsAboveTheStartersFetchTokens() {
+        ClientHttpRequestInterceptor token = (request, body, next) -> {
+            post();
+            return next.execute(request, body);
+        };
+        RestTemplate template = new RestTemplate();
+        template.getInterceptors().add(token);
+
+        runner.withBean(RestTemplate.class, () -> template)
+                .withBean(
+                        RestClient.class,
+                        () -> RestClient.builder().requestInterceptor(token).build())
+                .withBean(WebClient.class, () -> WebClient.builder()
+                        .clientConnector(new JdkClientHttpConnector())
+                        .filter((request, next) -> {
+                            post();
+                            return next.exchange(request);
+                        })
+                        .build())
+                .run(beans -> {
+                    Rooms feign = Feign.builder()
+                            .requestInterceptor(request -> post())
+                            .addCapability(beans.getBean(FeignPropagation.class))
+                            .target(Rooms.class, url.toString());
+                    List<ThrowingCallable> calls = List.of(
+                            () -> beans.getBean(RestTemplate.class).postForLocation(url, null),
+                            () -> beans.getBean(RestClient.class)
+                                    .post()
+                                    .uri(url)
+                                    .retrieve()
+                                    .toBodilessEntity(),
+                            () -> beans.getBean(WebClient.class)
+                                    .post()
+                                    .uri(url)
+                                    .retrieve()
+                                    .toBodilessEntity()
+                                    .block(Duration.ofMinutes(1)),
+                            feign::book);
+                    for (ThrowingCallable call : calls) {
+                        received.clear();
+                        assertThat(aborts(beans, call)).isFalse();
+                        assertThat(received).containsExactly(false, true);
+                        assertRejected(beans, this::post);
+                    }
+                });
+    }
+
+    @Test
+    void springSecurityFetchesKeysButTheHandlerIsChecked() {
+        new WebApplicationContextRunner()
+                .withPropertyValues(PROPERTIES)
+                .withConfiguration(AutoConfigurations.of(
+                        ConcordatAutoConfiguration.class,
+                        ConcordatClientsAutoConfiguration.class,
+                        ParticipantAutoConfiguration.class,
+                        ParticipantWebAutoConfiguration.class))
+                .run(beans -> {
+                    FilterRegistrationBean<Filter> security =
+                            new FilterRegistrationBean<>((request, response, next) -> {
+                                post();
+                                next.doFilter(request, response);
+                            });
+                    security.setOrder(-100);
+                    FilterRegistrationBean<Filter> handler =
+                            new FilterRegistrationBean<>((request, response, next) -> post());
+                    Filter[] filters = Stream.<FilterRegistrationBean<?>>of(
+                                    security,
+                                    handler,
+                                    beans.getBean("concordatAuthenticationEndFilter", FilterRegistrationBean.class),
+                                    beans.getBean("concordatAuthenticationStartFilter", FilterRegistrationBean.class))
+                            .sorted(OrderComparator.INSTANCE)
+                            .map(FilterRegistrationBean::getFilter)
+                            .toArray(Filter[]::new);
+
+                    assertRejected(beans, () -> new MockFilterChain(new DispatcherServlet(), filters)
+                            .doFilter(new MockHttpServletRequest(), new MockHttpServletResponse()));
+                });
+
+        assertThat(received).containsExactly(false);
+    }
+
+    @Test
     void socketToAListedHostIsNotRejected() {
         runner.run(beans -> assertThat(aborts(beans, () -> new Socket(url.getHost(), url.getPort()).close()))
                 .isFalse());
@@ -204,6 +302,11 @@ class PlainClientsTest {
         }
         registry.seal();
         return registry.rollbackCause().isPresent();
+    }
+
+    interface Rooms {
+        @RequestLine("POST")
+        void book();
     }
 
     private static final class Service {

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.adapter.servlet.AuthenticationBoundary;
 import dev.concordat.participant.internal.adapter.servlet.BranchContextFilter;
 import dev.concordat.participant.internal.adapter.servlet.ConnectionDrainFilter;
 import dev.concordat.participant.internal.adapter.servlet.NoParticipantFilter;
@@ -52,6 +53,9 @@ class ParticipantWebAutoConfiguration {
      * filters.
      */
     static final int FILTER_ORDER = Ordered.HIGHEST_PRECEDENCE + 10;
+
+    private static final String SPRING_SECURITY = "org.springframework.security.core.Authentication";
+    private static final int DEFAULT_SECURITY_ORDER = -100;
 
     @Bean
     @ConditionalOnMissingBean(name = "concordatBranchContextFilter")
@@ -119,6 +123,25 @@ class ParticipantWebAutoConfiguration {
     @ConditionalOnMissingBean(name = "concordatSnapshotVaryFilter")
     FilterRegistrationBean<SnapshotVaryFilter> concordatSnapshotVaryFilter() {
         return registration(new SnapshotVaryFilter(), FILTER_ORDER + 1);
+    }
+
+    @Bean
+    @ConditionalOnClass(name = SPRING_SECURITY)
+    @ConditionalOnMissingBean(name = "concordatAuthenticationStartFilter")
+    FilterRegistrationBean<AuthenticationBoundary> concordatAuthenticationStartFilter(Environment environment) {
+        return registration(AuthenticationBoundary.START, Math.max(securityOrder(environment), FILTER_ORDER) - 1);
+    }
+
+    @Bean
+    @ConditionalOnClass(name = SPRING_SECURITY)
+    @ConditionalOnMissingBean(name = "concordatAuthenticationEndFilter")
+    FilterRegistrationBean<AuthenticationBoundary> concordatAuthenticationEndFilter(Environment environment) {
+        int order = Math.max(securityOrder(environment), FILTER_ORDER);
+        return registration(AuthenticationBoundary.END, order == Ordered.LOWEST_PRECEDENCE ? order : order + 1);
+    }
+
+    private static int securityOrder(Environment environment) {
+        return environment.getProperty("spring.security.filter.order", Integer.class, DEFAULT_SECURITY_ORDER);
     }
 
     @Bean

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.adapter.feign.FeignAdapter;
 import feign.AsyncClient;
 import feign.Capability;
 import feign.Client;
+import feign.RequestInterceptor;
 import feign.ResponseInterceptor;
 
 /**
@@ -29,6 +30,12 @@ public final class FeignPropagation implements Capability {
     @Override
     public AsyncClient<Object> enrich(AsyncClient<Object> client) {
         return adapter.enrich(client);
+    }
+
+    /** Lets an interceptor fetch a token through a client that does not carry the transaction. */
+    @Override
+    public RequestInterceptor enrich(RequestInterceptor interceptor) {
+        return adapter.allowOwnRequests(interceptor);
     }
 
     /** Reports a response that cannot be decoded, or that an interceptor rejects. */

@@ -1,29 +1,35 @@
 package dev.concordat.participant.internal.support;
 
-import org.jspecify.annotations.Nullable;
-
-/** Marks a thread while the starter sends an HTTP request on it: one of its own, or one that has passed a client's hook. */
+/**
+ * Marks a thread whose HTTP requests need no check for a missing hook: the starter's own requests, a call that passes a
+ * client's hook, and the requests that authenticate either. Close a mark on the thread that created it.
+ */
 public final class OwnRequests implements AutoCloseable {
 
-    private static final ThreadLocal<@Nullable OwnRequests> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
 
-    private final @Nullable OwnRequests previous = CURRENT.get();
+    private final boolean previous = isSending();
 
-    private OwnRequests() {}
+    private OwnRequests(boolean sending) {
+        SENDING.set(sending);
+    }
 
     /** Marks this thread until the result is closed. */
     public static OwnRequests begin() {
-        OwnRequests mark = new OwnRequests();
-        CURRENT.set(mark);
-        return mark;
+        return new OwnRequests(true);
+    }
+
+    /** Removes this thread's mark until the result is closed. */
+    public static OwnRequests suspend() {
+        return new OwnRequests(false);
     }
 
     public static boolean isSending() {
-        return CURRENT.get() != null;
+        return SENDING.get();
     }
 
     @Override
     public void close() {
-        CURRENT.set(previous);
+        SENDING.set(previous);
     }
 }

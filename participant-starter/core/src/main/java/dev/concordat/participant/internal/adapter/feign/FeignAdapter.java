@@ -15,6 +15,7 @@ import dev.concordat.protocol.TransactionHeader;
 import feign.AsyncClient;
 import feign.Client;
 import feign.Request;
+import feign.RequestInterceptor;
 import feign.Response;
 import feign.ResponseInterceptor;
 import java.io.IOException;
@@ -98,6 +99,14 @@ public final class FeignAdapter {
                             call.onFailure(thrown);
                         }
                     });
+        };
+    }
+
+    public RequestInterceptor allowOwnRequests(RequestInterceptor interceptor) {
+        return template -> {
+            try (OwnRequests own = OwnRequests.begin()) {
+                interceptor.apply(template);
+            }
         };
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.internal.StructuredField;
 import dev.concordat.protocol.internal.TlsSource;
@@ -94,7 +95,9 @@ final class ForwardingClient {
     }
 
     HttpResponse<InputStream> send(HttpRequest request) throws IOException, InterruptedException {
-        return client().send(request, BodyHandlers.ofInputStream());
+        try (OwnRequests own = OwnRequests.begin()) {
+            return client().send(request, BodyHandlers.ofInputStream());
+        }
     }
 
     /** Replaces the client when the SSL bundle has been reloaded. The old one ends with its last request. */

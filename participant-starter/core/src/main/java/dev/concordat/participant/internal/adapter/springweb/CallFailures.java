@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.springweb;
 
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
 import io.micrometer.observation.Observation;
@@ -57,8 +58,20 @@ public final class CallFailures implements ObservationHandler<ClientRequestObser
         return context instanceof ClientRequestObservationContext;
     }
 
+    /** An interceptor above the starter's may fetch a token. Both clients stop the observation on this thread. */
+    @Override
+    public void onStart(ClientRequestObservationContext context) {
+        ClientHttpRequest request = context.getCarrier();
+        if (request != null && FallbackInterceptor.isAttached(request)) {
+            context.put(OwnRequests.class, OwnRequests.begin());
+        }
+    }
+
     @Override
     public void onStop(ClientRequestObservationContext context) {
+        if (context.remove(OwnRequests.class) instanceof OwnRequests own) {
+            own.close();
+        }
         ClientHttpRequest request = context.getCarrier();
         if (request == null || !(request.getAttributes().get(ATTRIBUTE) instanceof ApplicationCall call)) {
             return;

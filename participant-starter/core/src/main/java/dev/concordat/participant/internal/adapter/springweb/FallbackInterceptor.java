@@ -48,7 +48,7 @@ public final class FallbackInterceptor implements ClientHttpRequestInitializer {
     @Override
     public void initialize(ClientHttpRequest request) {
         BranchScope scope = BranchScope.current().orElse(null);
-        if (scope == null || request.getAttributes().containsKey(ATTRIBUTE)) {
+        if (scope == null || isAttached(request)) {
             return;
         }
         request.getAttributes().put(ATTRIBUTE, interceptor);
@@ -58,10 +58,14 @@ public final class FallbackInterceptor implements ClientHttpRequestInitializer {
         }
     }
 
+    static boolean isAttached(HttpRequest request) {
+        return request.getAttributes().containsKey(ATTRIBUTE);
+    }
+
     /** Returns the interceptor if it was still attached. */
     static Optional<BranchPropagationInterceptor> detach(HttpRequest request) {
         // An application's own request may have an immutable, empty map.
-        return request.getAttributes().containsKey(ATTRIBUTE)
+        return isAttached(request)
                         && request.getAttributes().remove(ATTRIBUTE) instanceof BranchPropagationInterceptor attached
                 ? Optional.of(attached)
                 : Optional.empty();

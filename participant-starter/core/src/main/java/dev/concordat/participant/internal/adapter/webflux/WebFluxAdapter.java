@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
@@ -70,11 +71,17 @@ public final class WebFluxAdapter {
     private static Mono<ClientResponse> watchOuterFilters(ClientRequest request, ExchangeFunction next) {
         return Mono.deferContextual(context -> {
             ApplicationCall whole = newCall(context);
-            return WatchedClientResponse.of(
-                    next.exchange(
-                            ClientRequest.from(request).attribute(CALL, whole).build()),
-                    whole);
+            ClientRequest watched =
+                    ClientRequest.from(request).attribute(CALL, whole).build();
+            return WatchedClientResponse.of(counted(scope(request, context), () -> next.exchange(watched)), whole);
         });
+    }
+
+    /** A filter may fetch a token, and the connector may send the request, on any thread that has the scope. */
+    private static Mono<ClientResponse> counted(@Nullable BranchScope scope, Supplier<Mono<ClientResponse>> exchange) {
+        return scope == null
+                ? exchange.get()
+                : Mono.using(() -> AsyncRequests.begin(scope), requests -> exchange.get(), AsyncRequests::end);
     }
 
     public WebClient instrument(WebClient client) {
@@ -102,14 +109,8 @@ public final class WebFluxAdapter {
             ApplicationCall whole =
                     request.attribute(CALL).orElse(null) instanceof ApplicationCall outer ? outer : newCall(context);
             BranchScope scope = scope(request, context);
-            Mono<ClientResponse> response = WatchedClientResponse.of(
-                    scope == null
-                            ? exchange(null, whole, request, next, 0)
-                            : Mono.using(
-                                    () -> AsyncRequests.begin(scope),
-                                    requests -> exchange(scope, whole, request, next, 0),
-                                    AsyncRequests::end),
-                    whole);
+            Mono<ClientResponse> response =
+                    WatchedClientResponse.of(counted(scope, () -> exchange(scope, whole, request, next, 0)), whole);
             // A call that a filter makes through another client is none of its own client's requests.
             return inAnotherCall ? response.contextWrite(inherited -> inherited.delete(InnermostFilter.KEY)) : response;
         });

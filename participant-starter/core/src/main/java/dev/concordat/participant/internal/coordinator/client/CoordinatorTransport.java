@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.coordinator.client;
 import dev.concordat.participant.internal.coordinator.request.CommitBatchPlan;
 import dev.concordat.participant.internal.coordinator.request.HedgeBudget;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
+import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.LeaderHeader;
 import dev.concordat.protocol.internal.OriginHeader;
@@ -307,7 +308,10 @@ public final class CoordinatorTransport {
         headers.put("User-Agent", USER_AGENT);
         headers.put("Accept", "application/json, application/problem+json");
         if (settings.token() != null) {
-            headers.put("Authorization", "Bearer " + settings.token().get());
+            // The supplier may fetch the token by HTTP, on a thread that is in a transaction.
+            try (OwnRequests own = OwnRequests.begin()) {
+                headers.put("Authorization", "Bearer " + settings.token().get());
+            }
         }
         if (body != null) {
             headers.put("Content-Type", "application/json");
