@@ -95,7 +95,8 @@ class StreamBridgeIT {
         try (ConfigurableApplicationContext service = start(
                 topic,
                 STREAM + "default-binder=kafka",
-                STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString())) {
+                STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString(),
+                STREAM + "kafka.binder.producer-properties.value" + BYTES)) {
             StreamBridge bridge = service.getBean(StreamBridge.class);
             bridge.setAsync(true);
 
@@ -120,8 +121,12 @@ class StreamBridgeIT {
             service.getBean(JdbcClient.class).sql("drop table concordat_outbox").update();
         }
 
-        try (ConfigurableApplicationContext service =
-                start(topic, options[0], options[1], "--concordat.participant.initialize-schema=never")) {
+        try (ConfigurableApplicationContext service = start(
+                topic,
+                options[0],
+                options[1],
+                STREAM + "kafka.binder.producer-properties.value" + BYTES,
+                "--concordat.participant.initialize-schema=never")) {
             StreamBridge bridge = service.getBean(StreamBridge.class);
             assertThatThrownBy(() -> service.getBean(Shop.Work.class).both(() -> bridge.send(topic, "inside")))
                     .hasStackTraceContaining("need the table concordat_outbox");
