@@ -66,6 +66,7 @@ class AdapterArchitectureTest {
             library("adapter.reactor", "reactor", "org.reactivestreams").alsoIn("adapter.webflux"),
             library("adapter.resilience4j", "io.github.resilience4j"),
             library("adapter.rocketmq", "org.apache.rocketmq"),
+            library("adapter.security", "org.springframework.security"),
             library("adapter.servlet", "jakarta.servlet", "org.springframework.web.servlet"),
             library("adapter.shedlock", "net.javacrumbs.shedlock"),
             library("adapter.springcloud", "org.springframework.cloud"),

@@ -92,6 +92,16 @@ public final class GlobalTransactionOptions {
         return values.idempotencyArguments;
     }
 
+    /** Returns whether all users share the idempotency key. */
+    public boolean sharedIdempotencyKey() {
+        return values.sharedIdempotencyKey;
+    }
+
+    /** Returns whether the idempotency key's arguments may have state that cannot be compared. */
+    public boolean tolerateUncomparedArguments() {
+        return values.tolerateUncomparedArguments;
+    }
+
     /** Returns whether the TCC branches are steps that an abort cancels last first. */
     public boolean saga() {
         return values.saga;
@@ -188,6 +198,16 @@ public final class GlobalTransactionOptions {
         });
     }
 
+    /** Returns a copy whose idempotency key is, or is not, {@linkplain GlobalTransactional#sharedIdempotencyKey() shared by all users}. */
+    public GlobalTransactionOptions withSharedIdempotencyKey(boolean shared) {
+        return with(copy -> copy.sharedIdempotencyKey = shared);
+    }
+
+    /** Returns a copy that accepts, or rejects, {@linkplain GlobalTransactional#tolerateUncomparedArguments() arguments that cannot be compared}. */
+    public GlobalTransactionOptions withTolerateUncomparedArguments(boolean tolerate) {
+        return with(copy -> copy.tolerateUncomparedArguments = tolerate);
+    }
+
     /** Returns a copy that begins a {@linkplain GlobalTransactional#saga() saga}. */
     public GlobalTransactionOptions withSaga() {
         return with(copy -> copy.saga = true);
@@ -249,7 +269,9 @@ public final class GlobalTransactionOptions {
                 + ", rollbackFor=" + rollbackFor() + ", noRollbackFor=" + noRollbackFor() + ", tolerateLostCalls="
                 + tolerateLostCalls() + ", prepare=" + prepare() + ", locks=" + locks() + ", lockWait=" + lockWait()
                 + ", awaitCompletion=" + awaitCompletion() + ", snapshot=" + snapshot() + ", idempotencyKey="
-                + (idempotencyKey() == null ? null : "(set)") + ", saga=" + saga() + ", resume=" + resume() + "]";
+                + (idempotencyKey() == null ? null : "(set)") + ", sharedIdempotencyKey=" + sharedIdempotencyKey()
+                + ", tolerateUncomparedArguments=" + tolerateUncomparedArguments() + ", saga=" + saga() + ", resume="
+                + resume() + "]";
     }
 
     /** The options' state. It changes only before the constructor gets it, whose final field publishes it safely. */
@@ -268,6 +290,8 @@ public final class GlobalTransactionOptions {
         private List<String> snapshot = List.of();
         private @Nullable String idempotencyKey;
         private List<@Nullable Object> idempotencyArguments = List.of();
+        private boolean sharedIdempotencyKey;
+        private boolean tolerateUncomparedArguments;
         private boolean saga;
         private @Nullable TransactionId resume;
 
@@ -286,6 +310,8 @@ public final class GlobalTransactionOptions {
             copy.snapshot = snapshot;
             copy.idempotencyKey = idempotencyKey;
             copy.idempotencyArguments = idempotencyArguments;
+            copy.sharedIdempotencyKey = sharedIdempotencyKey;
+            copy.tolerateUncomparedArguments = tolerateUncomparedArguments;
             copy.saga = saga;
             copy.resume = resume;
             return copy;
@@ -306,6 +332,8 @@ public final class GlobalTransactionOptions {
                     snapshot,
                     idempotencyKey,
                     idempotencyArguments,
+                    sharedIdempotencyKey,
+                    tolerateUncomparedArguments,
                     saga,
                     resume);
         }

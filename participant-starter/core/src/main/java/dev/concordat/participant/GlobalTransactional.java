@@ -107,7 +107,16 @@ public @interface GlobalTransactional {
      * The idempotency key, as a SpEL expression over the method's parameters, such as {@code "#request.id"}. Of all
      * calls with one key at most one commits, and a repeated call returns the result of that one. The method must
      * begin its transaction. Keys are stored under {@link #name()}, or else under the method's signature, so set a name
-     * that survives refactoring.
+     * that survives refactoring. With Spring Security, each authenticated user has their own keys.
      */
     String idempotencyKey() default "";
+
+    /** Whether all users share the {@link #idempotencyKey()}, so that a second user gets the result of the first. */
+    boolean sharedIdempotencyKey() default false;
+
+    /**
+     * Whether a method with an {@link #idempotencyKey()} accepts arguments whose state cannot be compared, such as a stream,
+     * a callback or a detached entity. A call that differs only in that state counts as a repeat.
+     */
+    boolean tolerateUncomparedArguments() default false;
 }

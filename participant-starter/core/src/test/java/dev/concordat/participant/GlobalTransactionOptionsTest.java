@@ -46,6 +46,8 @@ class GlobalTransactionOptionsTest {
                 .withSnapshot("a")
                 .withResume(SAGA)
                 .withTolerateLostCalls(true)
+                .withSharedIdempotencyKey(true)
+                .withTolerateUncomparedArguments(true)
                 .withName("n")
                 .withTimeout(Duration.ofSeconds(1))
                 .withPropagation(Propagation.REQUIRES_NEW)
@@ -61,6 +63,8 @@ class GlobalTransactionOptionsTest {
         assertThat(options.locks()).containsExactly("l");
         assertThat(options.lockWait()).isZero();
         assertThat(options.tolerateLostCalls()).isTrue();
+        assertThat(options.sharedIdempotencyKey()).isTrue();
+        assertThat(options.tolerateUncomparedArguments()).isTrue();
         assertThat(options.resume()).isEqualTo(SAGA);
         assertThat(options.withName("other").saga()).isTrue();
         assertThat(options.rollbackFor()).containsExactly(IOException.class);

@@ -1,7 +1,9 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.adapter.security.SecurityContextUsers;
 import dev.concordat.participant.internal.feature.idempotency.IdempotentTransactions;
 import dev.concordat.participant.internal.feature.idempotency.KeyDatabase;
+import dev.concordat.participant.internal.feature.idempotency.Users;
 import dev.concordat.participant.internal.feature.json.ExactJson;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.spring.properties.IdempotencyProperties;
@@ -15,6 +17,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Configures idempotency keys. The database is not touched unless the application uses one. */
@@ -22,6 +25,10 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnClass(JdbcTemplate.class)
 @EnableConfigurationProperties({IdempotencyProperties.class, PurgeProperties.class})
 class IdempotencyConfiguration {
+
+    private static final boolean SECURITY = ClassUtils.isPresent(
+            "org.springframework.security.core.context.SecurityContextHolder",
+            IdempotencyConfiguration.class.getClassLoader());
 
     @Bean
     KeyDatabase concordatKeyDatabase(
@@ -44,6 +51,7 @@ class IdempotencyConfiguration {
         return new IdempotentTransactions(
                 database,
                 new ExactJson(SingletonSupplier.of(() -> Json.ofApplication(beans))::obtain),
+                SECURITY ? new SecurityContextUsers(beans) : Users.NONE,
                 idempotency.maxWait(),
                 onePhase.onePhaseCommit());
     }

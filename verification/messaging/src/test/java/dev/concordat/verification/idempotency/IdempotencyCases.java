@@ -30,6 +30,7 @@ import dev.concordat.verification.outbox.Shop;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -77,6 +78,12 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.security.authentication.AnonymousAuthenticationToken;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.userdetails.User;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
@@ -137,48 +144,60 @@ abstract class IdempotencyCases {
     }
 
     abstract static class Handler<T> {
-        @GlobalTransactional(idempotencyKey = "#id")
+        @GlobalTransactional(idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public Optional<Envelope<List<? extends T>>> handle(UUID id, Supplier<Optional<T>> work) {
             return work.get().map(value -> new Envelope<>(List.of(value)));
         }
     }
 
     static class Payments extends Handler<Receipt> {
-        @GlobalTransactional(idempotencyKey = "#id", locks = "'invoice:' + #id")
+        @GlobalTransactional(idempotencyKey = "#day", sharedIdempotencyKey = true)
+        public String closeDay(String day) {
+            return Objects.requireNonNull(SecurityContextHolder.getContext().getAuthentication())
+                    .getName();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id", locks = "'invoice:' + #id", tolerateUncomparedArguments = true)
         @Transactional
         public Invoice invoice(String id, Supplier<Invoice> work) {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "#headers['idempotency-key']")
+        @GlobalTransactional(idempotencyKey = "#headers['idempotency-key']", tolerateUncomparedArguments = true)
         public ResponseEntity<?> post(
                 @RequestHeader Map<String, String> headers, Object body, Supplier<ResponseEntity<?>> work) {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "#request.id")
+        @GlobalTransactional(idempotencyKey = "#request.id", tolerateUncomparedArguments = true)
         public Receipt pay(Request request, Supplier<Receipt> work) {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "#request.id", prepare = Prepare.ON_REQUEST)
+        @GlobalTransactional(
+                idempotencyKey = "#request.id",
+                prepare = Prepare.ON_REQUEST,
+                tolerateUncomparedArguments = true)
         @Transactional(isolation = Isolation.REPEATABLE_READ)
         public Receipt converse(Request request, Supplier<Receipt> work) {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "'refund:' + #request.id", noRollbackFor = RuntimeException.class)
+        @GlobalTransactional(
+                idempotencyKey = "'refund:' + #request.id",
+                noRollbackFor = RuntimeException.class,
+                tolerateUncomparedArguments = true)
         public Object untyped(Request request, Supplier<Object> work) {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "#p0")
+        @GlobalTransactional(idempotencyKey = "#p0", tolerateUncomparedArguments = true)
         public CompletableFuture<ResponseEntity<List<Receipt>>> respond(String id, Supplier<Receipt> work) {
             return CompletableFuture.completedFuture(
                     ResponseEntity.status(201).header("Location", "/receipts/1").body(List.of(work.get())));
         }
 
-        @GlobalTransactional(idempotencyKey = "#id")
+        @GlobalTransactional(idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public void listen(Object message, @Header byte[] id, @Header long offset, Runnable work) {
             work.run();
         }
@@ -695,6 +714,113 @@ abstract class IdempotencyCases {
             each.get();
         }
         assertThat(jdbc.queryForList("select name from counter")).isEmpty();
+    }
+
+    private static <T> T as(Authentication user, Supplier<T> call) {
+        SecurityContextHolder.getContext().setAuthentication(user);
+        try {
+            return call.get();
+        } finally {
+            SecurityContextHolder.clearContext();
+        }
+    }
+
+    private static Authentication user(Object principal) {
+        return UsernamePasswordAuthenticationToken.authenticated(principal, null, List.of());
+    }
+
+    private int payAs(Object principal) {
+        return as(user(principal), this::pay).run();
+    }
+
+    @Test
+    void keyBelongsToItsUser() {
+        assertThat(Stream.of("ada", "bob", "ada", "bob", new User("bob", "", List.of()))
+                        .map(this::payAs))
+                .containsExactly(1, 2, 1, 2, 2);
+
+        Supplier<Receipt> otherAmount = () -> payments.pay(new Request(key, 11), this::book);
+        assertThat(as(user("eve"), otherAmount).run()).isEqualTo(3);
+        assertThatThrownBy(() -> as(user("bob"), otherAmount)).isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void concurrentCallsOfTwoUsersRunOnceEach() throws Exception {
+        List<Callable<String>> calls = Stream.of("ada", "bob", "ada", "bob", "ada", "bob")
+                .<Callable<String>>map(name -> () -> name + payAs(name))
+                .toList();
+
+        assertThat(threads.invokeAll(calls).stream().map(Future::resultNow).distinct())
+                .hasSize(2);
+        assertThat(runs).hasValue(2);
+    }
+
+    /** A caller without a principal reads and writes the same row as an instance of 0.11.0. */
+    @Test
+    void callerWithoutAPrincipalRepeatsAUsersCallAndViceVersa() {
+        payAs("ada");
+        assertThat(pay().run()).isOne();
+        var anonymous = new AnonymousAuthenticationToken("key", "guest", AuthorityUtils.createAuthorityList("GUEST"));
+        assertThat(as(anonymous, this::pay).run()).isOne();
+
+        template.execute(once, tx -> book());
+        assertThat(as(user("ada"), () -> template.execute(once, tx -> book())).run())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void secondUsersKeyOutlivesTheFirstUsersRetention() {
+        payAs("ada");
+        String first = jdbc.queryForObject(
+                "select id from concordat_idempotency where idempotency_key = ?", String.class, key);
+        Supplier<String> created = () -> Objects.requireNonNull(
+                jdbc.queryForObject("select created_at from concordat_idempotency where id = ?", String.class, first));
+        jdbc.update("update concordat_idempotency set created_at = created_at - interval '6' day where id = ?", first);
+        String aged = created.get();
+
+        payAs("bob");
+        assertThat(created.get()).isGreaterThan(aged);
+        jdbc.update("delete from concordat_idempotency where id = ?", first);
+        assertThat(payAs("bob")).isEqualTo(2);
+    }
+
+    @Test
+    void usersMayShareAKey() {
+        assertThat(Stream.of("ada", "bob").map(name -> as(user(name), () -> payments.closeDay(key))))
+                .containsExactly("ada", "ada");
+    }
+
+    /** A principal whose {@code toString()} differs in each request. */
+    private static final class Login {
+        final String token;
+
+        Login(String token) {
+            this.token = token;
+        }
+    }
+
+    @Test
+    void principalWithoutANameRepeatsACallOnlyWithEqualFields() {
+        assertThat(Stream.of(new Login("a"), new Login("a")).map(this::payAs)).containsExactly(1, 1);
+
+        assertThatThrownBy(() -> payAs(new Login("b"))).hasMessageContainingAll("Login has no name", "UserDetails");
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void argumentThatCannotBeComparedIsRejectedUnlessTolerated() {
+        Supplier<Receipt> callback = this::book;
+        for (Object argument : List.of(InputStream.nullInputStream(), new Envelope<>(Stream.of(1)), callback)) {
+            assertThatThrownBy(() -> template.execute(once.withIdempotencyKey(key, argument), tx -> book()))
+                    .hasMessageContainingAll("cannot be compared", "tolerateUncomparedArguments");
+        }
+        assertThat(runs).hasValue(0);
+
+        GlobalTransactionOptions tolerant = once.withTolerateUncomparedArguments(true);
+        assertThat(Stream.of(1, 2)
+                        .map(n -> template.execute(tolerant.withIdempotencyKey(key, Stream.of(n)), tx -> book())
+                                .run()))
+                .containsExactly(1, 1);
     }
 
     @Test

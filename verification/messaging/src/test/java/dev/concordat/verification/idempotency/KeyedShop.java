@@ -145,34 +145,40 @@ abstract class KeyedShop {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "#id")
+        @GlobalTransactional(idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public ResponseEntity<?> withKey(String id, @Nullable Object argument, Supplier<ResponseEntity<?>> work) {
             return work.get();
         }
 
-        @GlobalTransactional(name = "count", idempotencyKey = "#id")
+        @GlobalTransactional(name = "count", idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public int count(String id, @Nullable Object argument, IntSupplier work) {
             return work.getAsInt();
         }
 
-        @GlobalTransactional(idempotencyKey = "#id", locks = "'wallet:' + #customer.id")
+        @GlobalTransactional(
+                idempotencyKey = "#id",
+                locks = "'wallet:' + #customer.id",
+                tolerateUncomparedArguments = true)
         public void topUp(String id, Customer customer) {
             customer.getWallet().add(10);
         }
 
-        @GlobalTransactional(idempotencyKey = "#id", noRollbackFor = IllegalArgumentException.class)
+        @GlobalTransactional(
+                idempotencyKey = "#id",
+                noRollbackFor = IllegalArgumentException.class,
+                tolerateUncomparedArguments = true)
         @Transactional(noRollbackFor = IllegalArgumentException.class)
         public @Nullable Object respond(String id, @Nullable Object argument, Callable<?> work) throws Exception {
             return work.call();
         }
 
-        @GlobalTransactional(idempotencyKey = "#id")
+        @GlobalTransactional(idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public CompletableFuture<ResponseEntity<String>> later(
                 String id, Supplier<CompletableFuture<ResponseEntity<String>>> work) {
             return work.get();
         }
 
-        @GlobalTransactional(idempotencyKey = "#id")
+        @GlobalTransactional(idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public <T> void listen(String id, T source, Listener<T> listener) throws Exception {
             listener.on(source);
         }
@@ -200,12 +206,12 @@ abstract class KeyedShop {
     }
 
     static class Notifier {
-        @GlobalTransactional(idempotencyKey = "#id")
+        @GlobalTransactional(idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public void unnamed(String id, Runnable work) {
             work.run();
         }
 
-        @GlobalTransactional(name = "notify", idempotencyKey = "#id")
+        @GlobalTransactional(name = "notify", idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public void named(String id, Runnable work) {
             work.run();
         }

@@ -27,6 +27,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
 
     private final KeyTable table;
     private final KeyedCall call;
+    private final String rowId;
     private final TransactionId claimant;
     private final StoredResults results;
     private final boolean onePhase;
@@ -36,9 +37,10 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     /** Replaced by the scope of the saga if the call resumes one. */
     private BranchScope scope;
 
-    Attempt(KeyTable table, KeyedCall call, BranchScope scope, StoredResults results, boolean onePhase) {
+    Attempt(KeyTable table, KeyedCall call, String rowId, BranchScope scope, StoredResults results, boolean onePhase) {
         this.table = table;
         this.call = call;
+        this.rowId = rowId;
         this.scope = scope;
         this.claimant = scope.transaction();
         this.results = results;
@@ -58,17 +60,19 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             }
             return result;
         } catch (Throwable failure) {
-            Optional<KeyTable.Row> committed = release(failure).filter(row -> row.result() != null);
+            Optional<KeyTable.Row> committed =
+                    release(failure).filter(row -> row.result() != null && !call.isOfAnotherUser(row));
             if (committed.isPresent() && !(failure instanceof Error)) {
-                return replay(committed.get());
+                return replay(call, committed.get(), results);
             }
             throw failure;
         }
     }
 
     /** Returns the result of the transaction that has committed. */
-    @SuppressWarnings({"unchecked", "NullAway"}) // The same operation returned this value, null included.
-    T replay(KeyTable.Row row) {
+    @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"
+    }) // The same operation returned this value, null included.
+    static <T extends @Nullable Object> T replay(KeyedCall call, KeyTable.Row row, StoredResults results) {
         call.requireRepeatOf(row);
         return (T) results.read(row.transaction(), Objects.requireNonNull(row.result()));
     }
@@ -139,7 +143,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     /** The caller must get the call's own result. */
     private void releaseAfterErrorResult() {
         try {
-            table.release(call, claimant);
+            table.release(call, rowId, claimant);
         } catch (RuntimeException e) {
             LOG.warn(
                     "Could not free the idempotency key of a failed call. It is free after the call's timeout, transaction={}",
@@ -172,14 +176,14 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
 
     private boolean storeInBranchOrStep(String result) {
         return SagaContext.of(scope).isEmpty()
-                ? table.storeInBranch(call, claimant, result)
-                : KeySteps.run(scope, step -> table.storeInStep(call, claimant, step, result));
+                ? table.storeInBranch(rowId, claimant, result)
+                : KeySteps.run(scope, step -> table.storeInStep(rowId, claimant, step, result));
     }
 
     /** The call has succeeded, so its caller must not see a failure. */
     private void publish() {
         try {
-            table.publish(call, claimant);
+            table.publish(rowId, claimant);
         } catch (RuntimeException e) {
             LOG.warn(
                     "Could not publish the result of an idempotency key. The key stays in use until its saga ends, transaction={}",
@@ -191,7 +195,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     private void commitInOnePhase(String result) {
         boolean stored;
         try {
-            stored = table.storeNow(call, claimant, result);
+            stored = table.storeNow(rowId, claimant, result);
         } catch (RuntimeException e) {
             throw new UnknownOutcomeException(scope.transaction(), "the local commit of its idempotency key failed", e);
         }
@@ -205,7 +209,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     private Optional<KeyTable.Row> release(Throwable failure) {
         boolean interrupted = Thread.interrupted();
         try {
-            return table.release(call, claimant);
+            return table.release(call, rowId, claimant);
         } catch (RuntimeException e) {
             failure.addSuppressed(e);
             return Optional.empty();

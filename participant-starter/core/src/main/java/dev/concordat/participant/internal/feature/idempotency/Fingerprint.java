@@ -31,6 +31,7 @@ final class Fingerprint {
     private final @Nullable String firstFormat;
     private final boolean hasNewEntity;
     private final boolean hasNullContainer;
+    private final List<String> uncompared;
 
     /**
      * The second format.
@@ -51,8 +52,14 @@ final class Fingerprint {
         this.own = new Hashes(graph);
         this.hasNewEntity = graph.hasNewEntity();
         this.hasNullContainer = graph.hasNullContainer();
+        this.uncompared = graph.uncompared();
         ValueGraph first = new ValueGraph(arguments, entities, true);
         this.firstFormat = first.fitsFirstFormat() ? first.hash(field -> false) : null;
+    }
+
+    /** Returns the names of the classes that have state which the second format omits. */
+    List<String> uncompared() {
+        return uncompared;
     }
 
     /** Returns the value for the column {@code arguments_hash}. */

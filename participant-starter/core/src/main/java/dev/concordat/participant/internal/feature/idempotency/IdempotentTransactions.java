@@ -30,11 +30,13 @@ public final class IdempotentTransactions implements TransactionFeature {
     private final ExactJson json;
     private final Entities entities;
     private final Origins origins;
+    private final Users users;
     private final @Nullable Duration maxWait;
     private final boolean onePhase;
 
     /** With {@code onePhase}, a key that is its transaction's only work commits without the coordinators. */
-    public IdempotentTransactions(KeyDatabase database, ExactJson json, @Nullable Duration maxWait, boolean onePhase) {
+    public IdempotentTransactions(
+            KeyDatabase database, ExactJson json, Users users, @Nullable Duration maxWait, boolean onePhase) {
         if (maxWait != null && maxWait.isNegative()) {
             throw new InvalidSettingException(
                     "concordat.idempotency.max-wait is negative.",
@@ -44,6 +46,7 @@ public final class IdempotentTransactions implements TransactionFeature {
         this.json = json;
         this.entities = new Entities(database.beans());
         this.origins = new Origins(database.beans());
+        this.users = users;
         this.maxWait = maxWait;
         this.onePhase = onePhase;
     }
@@ -60,7 +63,8 @@ public final class IdempotentTransactions implements TransactionFeature {
         KeyedCall call = new KeyedCall(
                 Objects.requireNonNullElse(options.name(), ""),
                 Objects.requireNonNull(options.idempotencyKey()),
-                new Fingerprint(options.idempotencyArguments(), entities),
+                owner(options),
+                fingerprint(options),
                 origins.of(options, callback),
                 origins);
         KeyTable table = database.store();
@@ -76,28 +80,48 @@ public final class IdempotentTransactions implements TransactionFeature {
             // Each poll begins a new transaction, so that waiting does not shorten the work's timeout.
             BranchScope scope = next.scope();
             Duration timeout = claimTimeout(scope, saga);
-            Attempt<T, E> attempt = new Attempt<>(table, call, scope, results, onePhase);
             KeyTable.Row row = table.claim(call, scope.transaction(), timeout)
                     .or(() -> table.claim(call, scope.transaction(), claimTimeout(scope, saga)))
                     .orElse(null);
             if (row != null && row.transaction().equals(scope.transaction())) {
-                return attempt.run(callback, next);
+                return new Attempt<T, E>(table, call, row.id(), scope, results, onePhase).run(callback, next);
             }
             if (row != null && row.result() != null) {
-                return attempt.replay(row);
+                return Attempt.replay(call, row, results);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             if (waited.compareTo(timeout) >= 0
-                    || exceedsMaxWait(waited, waitLimit, call, row)
+                    || exceedsMaxWait(waited, waitLimit, row)
                     || !Sleep.unlessInterrupted(Duration.ofMillis(pause))) {
                 if (row == null) {
                     throw new CannotAcquireLockException(
                             "Could not claim the idempotency key, because its row is locked. Retry with the same key");
                 }
-                call.requireRepeatOf(row);
+                // A claim does not name its user, and another user's arguments may differ.
+                if (call.owner() == null) {
+                    call.requireRepeatOf(row);
+                }
                 throw new IdempotencyKeyInUseException(row.transaction(), call.operation());
             }
         }
+    }
+
+    private @Nullable KeyOwner owner(GlobalTransactionOptions options) {
+        return options.sharedIdempotencyKey()
+                ? null
+                : users.current().map(user -> KeyOwner.of(user, entities)).orElse(null);
+    }
+
+    private Fingerprint fingerprint(GlobalTransactionOptions options) {
+        Fingerprint fingerprint = new Fingerprint(options.idempotencyArguments(), entities);
+        if (!options.tolerateUncomparedArguments() && !fingerprint.uncompared().isEmpty()) {
+            throw new IllegalStateException("A call with an idempotency key has not run, because its arguments contain "
+                    + fingerprint.uncompared() + ", whose state cannot be compared. Another request with the same key"
+                    + " would get this call's result. Pass the content, an id or a record instead, or make the field"
+                    + " transient. If that state is the same for each key or does not matter, set"
+                    + " tolerateUncomparedArguments = true");
+        }
+        return fingerprint;
     }
 
     private static Duration claimTimeout(BranchScope scope, boolean saga) {
@@ -106,11 +130,10 @@ public final class IdempotentTransactions implements TransactionFeature {
     }
 
     /** A call that is committing is awaited briefly in any case, because its client may already have the response. */
-    private boolean exceedsMaxWait(
-            Duration waited, @Nullable Duration limit, KeyedCall call, KeyTable.@Nullable Row row) {
+    private boolean exceedsMaxWait(Duration waited, @Nullable Duration limit, KeyTable.@Nullable Row row) {
         return limit != null
                 && waited.compareTo(limit) >= 0
                 && (waited.compareTo(COMMIT_WAIT) >= 0
-                        || (row != null && database.store().isRunning(call, row.transaction())));
+                        || (row != null && database.store().isRunning(row)));
     }
 }

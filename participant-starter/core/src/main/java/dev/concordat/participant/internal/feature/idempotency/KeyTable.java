@@ -8,8 +8,10 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
@@ -23,6 +25,9 @@ import org.springframework.transaction.TransactionSystemException;
  * The table {@code concordat_idempotency}. A transaction commits only with an update of its own claim, and a claim is
  * deleted only under its row lock and without a result. So at most one transaction per key commits, whatever the
  * clocks show. Thread-safe.
+ *
+ * <p>Every caller competes for the key's <em>common row</em>, which is the only one that a caller without a principal or
+ * a starter up to 0.11.0 reads. A user gets a <em>personal row</em> only after another user has committed the common one.
  */
 final class KeyTable {
 
@@ -40,6 +45,7 @@ final class KeyTable {
      * @param timedOut whether the transaction's timeout has passed
      */
     record Row(
+            String id,
             TransactionId transaction,
             String argumentsHash,
             @Nullable String result,
@@ -54,23 +60,39 @@ final class KeyTable {
 
     /** Claims the key if it is free, and returns its row. Returns empty after losing a race. */
     Optional<Row> claim(KeyedCall call, TransactionId transaction, Duration timeout) {
-        String id = id(call);
         try {
-            return transactions.independently(jdbc -> {
-                Optional<Row> existing = find(jdbc, id);
-                if (existing.isPresent() && !deleteIfAbandoned(jdbc, id, existing.get())) {
-                    return existing;
-                }
-                return insert(jdbc, id, call, transaction, timeout)
-                        ? Optional.of(new Row(transaction, call.argumentsHash(), null, false))
-                        : Optional.<Row>empty();
-            });
+            return transactions.independently(jdbc -> claim(jdbc, call, transaction, timeout));
         } catch (DataAccessException | TransactionSystemException e) {
             if (isContention(e)) {
                 return Optional.empty();
             }
             throw e;
         }
+    }
+
+    private Optional<Row> claim(JdbcTemplate jdbc, KeyedCall call, TransactionId transaction, Duration timeout) {
+        List<String> ids = call.rowIds(participant);
+        // One statement reads both rows, so that it cannot miss a personal row whose common row is deleted meanwhile.
+        Map<String, Row> rows = findAll(jdbc, ids);
+        for (int i = ids.size() - 1; i >= 0; i--) {
+            Row row = rows.get(ids.get(i));
+            if (row != null && !deleteIfAbandoned(jdbc, row)) {
+                if (!call.isOfAnotherUser(row)) {
+                    return Optional.of(row);
+                }
+                return renew(jdbc, row) ? insert(jdbc, ids.get(1), call, transaction, timeout) : Optional.empty();
+            }
+        }
+        return insert(jdbc, ids.get(0), call, transaction, timeout);
+    }
+
+    /** Locks a common row and keeps it as long as a new personal one. Otherwise a repeat could claim it, and run again. */
+    private boolean renew(JdbcTemplate jdbc, Row common) {
+        return jdbc.update(
+                        "update " + table + " set created_at = default where id = ? and transaction_id = ?",
+                        common.id(),
+                        common.transaction().value())
+                == 1;
     }
 
     private boolean isContention(@Nullable Throwable failure) {
@@ -85,24 +107,24 @@ final class KeyTable {
     }
 
     /** Stores the result as a branch of the thread's transaction. Returns false if that has lost its claim. */
-    boolean storeInBranch(KeyedCall call, TransactionId transaction, String result) {
-        return transactions.inBranch(jdbc -> store(jdbc, call, transaction, result));
+    boolean storeInBranch(String id, TransactionId transaction, String result) {
+        return transactions.inBranch(jdbc -> store(jdbc, id, transaction, result));
     }
 
     /** Commits the result of a transaction that has no branch. Returns false if it has lost its claim. */
-    boolean storeNow(KeyedCall call, TransactionId transaction, String result) {
-        return transactions.independently(jdbc -> store(jdbc, call, transaction, result));
+    boolean storeNow(String id, TransactionId transaction, String result) {
+        return transactions.independently(jdbc -> store(jdbc, id, transaction, result));
     }
 
     /** Stores the result as a step of a saga. Returns false if the call has lost its claim, or the step is already cancelled. */
-    boolean storeInStep(KeyedCall call, TransactionId transaction, BranchKey step, String result) {
-        return transactions.independentlyFromReserve(jdbc -> pending().addStep(jdbc, step, id(call), transaction)
-                && store(jdbc, call, transaction, PendingResults.PREFIX + result));
+    boolean storeInStep(String id, TransactionId transaction, BranchKey step, String result) {
+        return transactions.independentlyFromReserve(jdbc -> pending().addStep(jdbc, step, id, transaction)
+                && store(jdbc, id, transaction, PendingResults.PREFIX + result));
     }
 
     /** Lets repeated calls return the result of a call that has suspended or committed its saga. */
-    void publish(KeyedCall call, TransactionId transaction) {
-        transactions.independently(jdbc -> pending().publish(jdbc, id(call), transaction.value()));
+    void publish(String id, TransactionId transaction) {
+        transactions.independently(jdbc -> pending().publish(jdbc, id, transaction.value()));
     }
 
     void finishStep(BranchKey step, boolean committed) {
@@ -113,17 +135,15 @@ final class KeyTable {
         return new PendingResults(dialect, table, participant);
     }
 
-    private boolean store(JdbcTemplate jdbc, KeyedCall call, TransactionId transaction, String result) {
-        return jdbc.update("update " + table + " set result = ?" + OWN_CLAIM, result, id(call), transaction.value())
-                == 1;
+    private boolean store(JdbcTemplate jdbc, String id, TransactionId transaction, String result) {
+        return jdbc.update("update " + table + " set result = ?" + OWN_CLAIM, result, id, transaction.value()) == 1;
     }
 
     /**
      * Gives up the claim of a failed call, and returns the row of another transaction if that has the key. While a
      * prepared branch locks the claim, a marker row records that the claim is free as soon as the branch rolls back.
      */
-    Optional<Row> release(KeyedCall call, TransactionId transaction) {
-        String id = id(call);
+    Optional<Row> release(KeyedCall call, String id, TransactionId transaction) {
         Optional<Row> left = transactions.independently(
                 jdbc -> deleteUnlessLocked(jdbc, id, transaction) ? Optional.<Row>empty() : find(jdbc, id));
         if (left.filter(row -> row.transaction().equals(transaction) && row.result() == null)
@@ -133,16 +153,16 @@ final class KeyTable {
         return left.filter(row -> !row.transaction().equals(transaction));
     }
 
-    private boolean deleteIfAbandoned(JdbcTemplate jdbc, String id, Row row) {
+    private boolean deleteIfAbandoned(JdbcTemplate jdbc, Row row) {
         return row.result() == null
                 && (row.timedOut() || find(jdbc, marker(row.transaction())).isPresent())
-                && deleteUnlessLocked(jdbc, id, row.transaction());
+                && deleteUnlessLocked(jdbc, row.id(), row.transaction());
     }
 
     /** Whether the transaction still has its claim, and has neither written its result nor failed. */
-    boolean isRunning(KeyedCall call, TransactionId transaction) {
-        return transactions.independently(jdbc -> tryLockClaim(jdbc, id(call), transaction)
-                && find(jdbc, marker(transaction)).isEmpty());
+    boolean isRunning(Row claim) {
+        return transactions.independently(jdbc -> tryLockClaim(jdbc, claim.id(), claim.transaction())
+                && find(jdbc, marker(claim.transaction())).isEmpty());
     }
 
     private boolean deleteUnlessLocked(JdbcTemplate jdbc, String id, TransactionId transaction) {
@@ -157,22 +177,28 @@ final class KeyTable {
     }
 
     private Optional<Row> find(JdbcTemplate jdbc, String id) {
+        return Optional.ofNullable(findAll(jdbc, List.of(id)).get(id));
+    }
+
+    private Map<String, Row> findAll(JdbcTemplate jdbc, List<String> ids) {
         return jdbc
                 .query(
-                        "select transaction_id, arguments_hash, result, " + dialect.olderThan("timeout_ms") + " from "
-                                + table + " where id = ?",
+                        "select id, transaction_id, arguments_hash, result, " + dialect.olderThan("timeout_ms")
+                                + " from " + table + (ids.size() == 1 ? " where id = ?" : " where id in (?, ?)"),
                         (row, number) -> new Row(
-                                new TransactionId(row.getString(1)),
-                                row.getString(2),
-                                PendingResults.hideIfPending(row.getString(3)),
-                                row.getBoolean(4)),
-                        id)
+                                row.getString(1),
+                                new TransactionId(row.getString(2)),
+                                row.getString(3),
+                                PendingResults.hideIfPending(row.getString(4)),
+                                row.getBoolean(5)),
+                        ids.toArray())
                 .stream()
-                .findFirst();
+                .collect(Collectors.toMap(Row::id, row -> row));
     }
 
     /** A claim needs no flush: if it is lost, its transaction cannot store a result and aborts. */
-    private boolean insert(JdbcTemplate jdbc, String id, KeyedCall call, TransactionId transaction, Duration timeout) {
+    private Optional<Row> insert(
+            JdbcTemplate jdbc, String id, KeyedCall call, TransactionId transaction, Duration timeout) {
         String sql = "insert into " + table
                 + " (id, participant, operation, idempotency_key, arguments_hash, transaction_id, timeout_ms)"
                 + " select ?, ?, ?, ?, ?, ?, ?" + dialect.claimClause();
@@ -185,12 +211,14 @@ final class KeyTable {
             transaction.value(),
             timeout.toMillis()
         };
-        return jdbc.update(sql, statement -> {
-                    // A concurrent call may have claimed the key and prepared since the row was read.
-                    statement.setQueryTimeout(Math.toIntExact(timeout.toSeconds() + 1));
-                    new ArgumentPreparedStatementSetter(values).setValues(statement);
-                })
-                == 1;
+        int inserted = jdbc.update(sql, statement -> {
+            // A concurrent call may have claimed the key and prepared since the row was read.
+            statement.setQueryTimeout(Math.toIntExact(timeout.toSeconds() + 1));
+            new ArgumentPreparedStatementSetter(values).setValues(statement);
+        });
+        return inserted == 1
+                ? Optional.of(new Row(id, transaction, call.argumentsHash(), null, false))
+                : Optional.empty();
     }
 
     /** Creates the purge for the rows of this participant, or of a former name. */
@@ -201,10 +229,6 @@ final class KeyTable {
                 new KeyPurge(transactions, dialect, table, name, retention),
                 retention,
                 System::nanoTime);
-    }
-
-    private String id(KeyedCall call) {
-        return Fingerprint.hash(Stream.of(participant, call.operation(), call.key()));
     }
 
     private static String marker(TransactionId transaction) {

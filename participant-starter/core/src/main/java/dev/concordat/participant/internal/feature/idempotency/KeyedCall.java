@@ -1,19 +1,31 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.participant.IdempotencyKeyReusedException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a call with an idempotency key.
  *
+ * @param owner null if the caller has no principal, or all users share the key
  * @param origin null if the operation has an explicit name
  */
 record KeyedCall(
         String operation,
         String key,
+        @Nullable KeyOwner owner,
         Fingerprint arguments,
         @Nullable Origin origin,
         Origins origins) {
+
+    /** Returns the id of the {@linkplain KeyTable common row}, and then that of the personal row if the call has an owner. */
+    List<String> rowIds(String participant) {
+        String common = Fingerprint.hash(Stream.of(participant, operation, key));
+        return owner == null
+                ? List.of(common)
+                : List.of(common, Fingerprint.hash(Stream.of(participant, operation, key, owner.hash())));
+    }
 
     String argumentsHash() {
         return arguments.column();
@@ -21,7 +33,16 @@ record KeyedCall(
 
     /** Returns what is stored with the result, for comparing later calls. */
     StoredResults.Request request() {
-        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin);
+        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin, owner);
+    }
+
+    /** Whether the row has the result of another user. One without an owner matches every caller. */
+    boolean isOfAnotherUser(KeyTable.Row row) {
+        if (owner == null || row.result() == null) {
+            return false;
+        }
+        StoredResults.Request first = StoredResults.request(row.result());
+        return first != null && first.owner() != null && owner.differsFrom(first.owner());
     }
 
     /** Rejects this call unless it repeats the one that has the key. */

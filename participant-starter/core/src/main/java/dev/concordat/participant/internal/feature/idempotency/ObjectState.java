@@ -15,13 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Lists the elements and fields of an object. See {@link Fingerprint} for the formats. */
-record ObjectState(Entities entities, boolean firstFormat) {
+record ObjectState(Entities entities, boolean firstFormat, Consumer<Class<?>> uncompared) {
 
     /** The fields of these libraries' collections are their storage, which differs for equal elements. */
     private static final List<String> COLLECTION_LIBRARIES = List.of(
@@ -80,9 +81,9 @@ record ObjectState(Entities entities, boolean firstFormat) {
     }
 
     /** EclipseLink's collections load when they are read. */
-    private static @Nullable Object attribute(Object value) {
+    private @Nullable Object attribute(Object value) {
         if (value.getClass().getName().startsWith("org.eclipse.persistence.")) {
-            SimpleValues.warnOfSkipped(value.getClass());
+            uncompared.accept(value.getClass());
             return null;
         }
         return value;
@@ -113,7 +114,7 @@ record ObjectState(Entities entities, boolean firstFormat) {
         if (owner instanceof Number number) {
             return Arrays.asList(number.toString(), number.doubleValue());
         }
-        SimpleValues.warnOfSkipped(owner.getClass());
+        uncompared.accept(owner.getClass());
         return List.of();
     }
 

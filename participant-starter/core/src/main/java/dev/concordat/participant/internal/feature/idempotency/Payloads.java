@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,7 @@ final class Payloads {
     private Payloads() {}
 
     /** Returns the part of a value that identifies a request, which may be the value itself; null if it has none. */
-    static @Nullable Object of(Object value, boolean firstFormat) {
+    static @Nullable Object of(Object value, boolean firstFormat, Consumer<Class<?>> uncompared) {
         Matches matches = MATCHES.get(value.getClass());
         for (Match match : matches.rules()) {
             if (match.rule().inFirstFormat() || !firstFormat) {
@@ -137,7 +138,7 @@ final class Payloads {
                 } catch (ReflectiveOperationException | IOException unreadable) {
                     // A StreamMessage has no body, for example. The method reports any other cause when it reads the
                     // value.
-                    SimpleValues.warnOfSkipped(value.getClass());
+                    uncompared.accept(value.getClass());
                     return null;
                 }
             }

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.participant.internal.feature.json.ValueComparison;
-import dev.concordat.participant.internal.support.ClassValues;
 import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -20,11 +19,10 @@ import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.TimeZone;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
@@ -36,20 +34,10 @@ final class SimpleValues {
     /** The description of null, and of a value that cannot be compared. */
     static final String ABSENT = "";
 
-    private static final Logger LOG = LoggerFactory.getLogger(SimpleValues.class);
-
-    private static final ClassValue<Boolean> WARNED = ClassValues.of(type -> {
-        LOG.warn(
-                "An argument of a call with an idempotency key has state that cannot be compared, so a reused key is not"
-                        + " detected by it. Pass its content or a checksum, or make the field transient, type={}",
-                type.getName());
-        return true;
-    });
-
     private SimpleValues() {}
 
     /** Returns null if the value consists of elements or fields. */
-    static @Nullable String describe(Object value, boolean firstFormat) {
+    static @Nullable String describe(Object value, boolean firstFormat, Consumer<Class<?>> uncompared) {
         if (value instanceof byte[] bytes) {
             return Fingerprint.hash(ByteBuffer.wrap(bytes));
         }
@@ -66,21 +54,21 @@ final class SimpleValues {
             return "'" + value;
         }
         if (!firstFormat && Proxy.isProxyClass(value.getClass())) {
-            warnOfSkipped(value.getClass().getInterfaces()[0]);
+            uncompared.accept(value.getClass().getInterfaces()[0]);
             return ABSENT;
         }
         if (!firstFormat && AopUtils.isCglibProxy(value)) {
-            warnOfSkipped(ClassUtils.getUserClass(value));
+            uncompared.accept(ClassUtils.getUserClass(value));
             return ABSENT;
         }
         if (!ValueComparison.isJdkClass(value.getClass()) || (!firstFormat && value instanceof Throwable)) {
             return null;
         }
-        String text = firstFormat ? textIfComparable(value) : text(value);
+        String text = firstFormat ? textIfComparable(value) : text(value, uncompared);
         return text == null ? ABSENT : "=" + text;
     }
 
-    private static @Nullable String text(Object value) {
+    private static @Nullable String text(Object value, Consumer<Class<?>> uncompared) {
         // A parser chooses a number's type by its notation, so 2, 2.0 and 2.00 must agree.
         if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
             return new BigDecimal(number.toString()).stripTrailingZeros().toString();
@@ -105,7 +93,7 @@ final class SimpleValues {
             return value.toString();
         }
         if (text == null) {
-            warnOfSkipped(value.getClass());
+            uncompared.accept(value.getClass());
         }
         return text;
     }
@@ -142,10 +130,5 @@ final class SimpleValues {
                                 != Object.class
                 ? value.toString()
                 : null;
-    }
-
-    /** Logs once per class. */
-    static void warnOfSkipped(Class<?> type) {
-        var unused = WARNED.get(type);
     }
 }

@@ -65,11 +65,13 @@ final class StoredResults {
      *
      * @param arguments the accepted hashes, see {@link Fingerprint}
      * @param fields the names of the fields that the arguments had
+     * @param owner absent if the key belongs to no user
      */
     record Request(
             List<String> arguments,
             @Nullable List<String> fields,
-            @Nullable Origin origin) {}
+            @Nullable Origin origin,
+            @Nullable KeyOwner owner) {}
 
     /** The status and headers of a {@code ResponseEntity}, which Jackson cannot create. */
     record ResponseHead(int status, Map<String, List<String>> headers) {}

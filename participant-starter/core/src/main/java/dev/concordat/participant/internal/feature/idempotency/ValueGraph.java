@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,8 @@ final class ValueGraph {
     /** The fields that count as having their default, although it is not zero. */
     private final Set<Part> initial = new HashSet<>();
 
+    private final Set<Class<?>> uncompared = new LinkedHashSet<>();
+
     private boolean hasReference;
     private boolean hasNewEntity;
     private boolean hasNullContainer;
@@ -72,7 +75,7 @@ final class ValueGraph {
         this.arguments = arguments;
         this.entities = entities;
         this.firstFormat = firstFormat;
-        ObjectState state = new ObjectState(entities, firstFormat);
+        ObjectState state = new ObjectState(entities, firstFormat, uncompared::add);
         this.root = node(arguments);
         for (int i = 0; i < composites.size(); i++) {
             Node node = composites.get(i);
@@ -81,7 +84,7 @@ final class ValueGraph {
             entities.withoutLoading(() -> state.forEachPart(value, (field, part) -> add(node, field, part)))
                     .ifPresent(association -> {
                         hasReference = true;
-                        SimpleValues.warnOfSkipped(value.getClass());
+                        uncompared.add(value.getClass());
                     });
         }
         sortPartsFirst();
@@ -89,6 +92,11 @@ final class ValueGraph {
 
     boolean fitsFirstFormat() {
         return !hasReference && acyclic.size() == composites.size();
+    }
+
+    /** Returns the names of the classes that have state which no hash covers. */
+    List<String> uncompared() {
+        return uncompared.stream().map(Class::getName).toList();
     }
 
     /** Whether an entity has no id yet, so that its fields were read. */
@@ -164,24 +172,24 @@ final class ValueGraph {
     private Node newNode(Object value) {
         Object reference = entities.reference(value);
         if (reference != null && entities.isUnmanaged(value)) {
-            SimpleValues.warnOfSkipped(value.getClass());
+            uncompared.add(value.getClass());
         }
         hasNewEntity |= reference == null && entities.isEntity(value);
         hasReference |= reference != null;
-        Object payload = reference == null ? Payloads.of(value, firstFormat) : reference;
+        Object payload = reference == null ? Payloads.of(value, firstFormat, uncompared::add) : reference;
         if (payload != value) {
             return node(payload);
         }
         // A callback may differ between attempts, while a lambda inside an argument is part of the request.
         if (value.getClass().isHidden() && (firstFormat || arguments.stream().anyMatch(each -> each == value))) {
             if (value.getClass().getDeclaredFields().length > 0) {
-                SimpleValues.warnOfSkipped(value.getClass());
+                uncompared.add(value.getClass());
             }
             return node(null);
         }
         // The state of a bean changes between attempts.
         String bean = firstFormat ? null : entities.beanName(value);
-        String text = bean == null ? SimpleValues.describe(value, firstFormat) : "@" + bean;
+        String text = bean == null ? SimpleValues.describe(value, firstFormat, uncompared::add) : "@" + bean;
         if (text != null) {
             return new Node(null, text);
         }

@@ -91,6 +91,8 @@ final class GlobalTransactionalSource {
                 .withPropagation(annotation.propagation())
                 .withRollbackRules(List.of(annotation.rollbackFor()), List.of(annotation.noRollbackFor()))
                 .withTolerateLostCalls(annotation.tolerateLostCalls())
+                .withSharedIdempotencyKey(annotation.sharedIdempotencyKey())
+                .withTolerateUncomparedArguments(annotation.tolerateUncomparedArguments())
                 .withPrepare(annotation.prepare());
         options = with(options, annotation.timeout(), GlobalTransactionOptions::withTimeout);
         options = with(options, annotation.lockWait(), GlobalTransactionOptions::withLockWait);

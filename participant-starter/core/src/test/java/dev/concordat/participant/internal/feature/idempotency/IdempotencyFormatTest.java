@@ -37,6 +37,7 @@ class IdempotencyFormatTest {
     private static final Entities ENTITIES = new Entities(new DefaultListableBeanFactory());
 
     private final Properties golden = PropertiesLoaderUtils.loadAllProperties("golden/idempotency.properties");
+    private final Properties owners = PropertiesLoaderUtils.loadAllProperties("golden/idempotency-owners.properties");
     private final ExactJson json = new ExactJson(Json::wire);
     private final StoredResults results =
             new StoredResults(json, ENTITIES, ResolvableType.forClass(Deposit.class), null);
@@ -111,7 +112,8 @@ class IdempotencyFormatTest {
         var request = new StoredResults.Request(
                 List.of("hash"),
                 List.of("Deposit.cents"),
-                new Origin("bank", "com.example.Bank", "pay", "1", "lambda"));
+                new Origin("bank", "com.example.Bank", "pay", "1", "lambda"),
+                null);
         String stored = golden.getProperty("result");
 
         String withoutSchema =
@@ -120,6 +122,32 @@ class IdempotencyFormatTest {
                 .isEqualTo(Json.wire().readNullable(stored, Map.class));
         assertThat(StoredResults.request(stored)).isEqualTo(request);
         assertThat(results.read(TRANSACTION, stored)).isEqualTo(new Deposit(5, null));
+    }
+
+    @Test
+    void ownersAreStable() {
+        Map.of("named", new Users.Named("ada"), "unnamed", new Users.Unnamed(new Deposit(5, null)))
+                .forEach((name, user) -> {
+                    var request = new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES));
+                    String stored = owners.getProperty("owner." + name);
+
+                    assertThat(results.write(TRANSACTION, null, request)).isEqualTo(stored);
+                    assertThat(StoredResults.request(stored)).isEqualTo(request);
+                });
+    }
+
+    @Test
+    void rowIdsAreStable() {
+        var call = new KeyedCall(
+                "pay",
+                "42",
+                KeyOwner.of(new Users.Named("ada"), ENTITIES),
+                new Fingerprint(List.of(), ENTITIES),
+                null,
+                new Origins(new DefaultListableBeanFactory()));
+
+        assertThat(call.rowIds("bank"))
+                .containsExactly(owners.getProperty("id.common"), owners.getProperty("id.personal"));
     }
 
     @Test
