@@ -43,4 +43,10 @@ public @interface TccBranch {
      * TccContext#idempotencyKey()} in all three methods.
      */
     boolean external() default false;
+
+    /**
+     * The keys of registered thread locals that the handlers do not need, and that are not stored. Any other one whose value cannot be
+     * stored rejects the try.
+     */
+    String[] omitThreadLocals() default {};
 }

@@ -1,8 +1,6 @@
 package dev.concordat.participant.internal.adapter.contextpropagation;
 
 import dev.concordat.participant.internal.feature.tcc.ContextSource;
-import dev.concordat.participant.internal.feature.tcc.TccThreadContext;
-import dev.concordat.participant.internal.support.WarnOnce;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.context.ThreadLocalAccessor;
 import java.util.ArrayList;
@@ -10,15 +8,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /** A thread local that the application has registered for Micrometer's context propagation. Loaded only with that library. */
-record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, WarnOnce warned) implements ContextSource {
-
-    private static final Logger LOG = LoggerFactory.getLogger(MicrometerContext.class);
+record MicrometerContext<V>(ThreadLocalAccessor<V> accessor) implements ContextSource {
 
     /** Their values, such as requests, credentials, spans and transactions, must not outlive the call. */
     private static final List<String> FRAMEWORKS = List.of(
@@ -33,18 +27,17 @@ record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, WarnOnce warned) im
     static Supplier<Stream<ContextSource>> sources(ListableBeanFactory beans) {
         List<ThreadLocalAccessor<?>> declared = new ArrayList<>();
         beans.getBeanProvider(ThreadLocalAccessor.class).forEach(declared::add);
-        WarnOnce warned = new WarnOnce();
         return () -> Stream.concat(declared.stream(), ContextRegistry.getInstance().getThreadLocalAccessors().stream())
                 .distinct()
                 .filter(accessor ->
                         FRAMEWORKS.stream().noneMatch(accessor.getClass().getName()::startsWith))
-                .map(accessor -> new MicrometerContext<>(accessor, warned));
+                .map(accessor -> new MicrometerContext<>(accessor));
     }
 
     /** The text of a key that is a plain object differs at each start. */
     @Override
     public String key() {
-        return "thread:"
+        return THREAD_LOCAL
                 + (BeanUtils.isSimpleValueType(accessor.key().getClass())
                         ? accessor.key()
                         : accessor.getClass().getName());
@@ -52,17 +45,7 @@ record MicrometerContext<V>(ThreadLocalAccessor<V> accessor, WarnOnce warned) im
 
     @Override
     public @Nullable Object get() {
-        Object value = accessor.getValue();
-        if (value == null || TccThreadContext.isStorable(value)) {
-            return value;
-        }
-        if (warned.tryAcquire(key())) {
-            LOG.warn(
-                    "TCC handlers do not get this thread-local value. If they need it, use a string, number, UUID, enum or a record of those, key={}, type={}",
-                    key(),
-                    value.getClass().getName());
-        }
-        return null;
+        return accessor.getValue();
     }
 
     @Override

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 /** A thread-bound value that handlers share with their try. */
 public interface ContextSource {
 
+    /** The prefix of a thread local's key. */
+    String THREAD_LOCAL = "thread:";
+
     /** Identifies the value in records, at every instance and after a restart. */
     String key();
 

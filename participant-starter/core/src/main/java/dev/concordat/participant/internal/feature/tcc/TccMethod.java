@@ -48,6 +48,7 @@ record TccMethod(
         @Nullable Method confirm,
         Method cancel,
         boolean external,
+        List<String> omittedThreadLocals,
         TransactionAttribute attribute) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,100}");
@@ -102,6 +103,7 @@ record TccMethod(
                 confirm,
                 cancel,
                 declared.external(),
+                List.of(declared.omitThreadLocals()),
                 attribute == null ? new DefaultTransactionAttribute() : attribute);
     }
 

@@ -44,10 +44,14 @@ public final class TccThreadContext {
         return sources().findAny().isPresent();
     }
 
-    List<ContextValue> capture() {
+    /** Returns the values to store, without the thread locals whose keys are in {@code omitted}. */
+    List<ContextValue> capture(List<String> omitted) {
         List<ContextValue> captured = new ArrayList<>();
         sources().forEach(source -> {
-            Object value = source.get();
+            String threadLocal = source.key().startsWith(ContextSource.THREAD_LOCAL)
+                    ? source.key().substring(ContextSource.THREAD_LOCAL.length())
+                    : null;
+            Object value = threadLocal != null && omitted.contains(threadLocal) ? null : source.get();
             if (value == null) {
                 return;
             }
@@ -55,7 +59,11 @@ public final class TccThreadContext {
                 throw new IllegalStateException(
                         "The TCC try did not run, because its context '" + source.key() + "' of type "
                                 + value.getClass().getName()
-                                + " could not be restored for its handlers. Use a string, number, UUID, enum or a record of those");
+                                + " could not be restored for its handlers. Use a string, number, UUID, enum or a record of those"
+                                + (threadLocal == null
+                                        ? ""
+                                        : ". If the handlers do not need it, set omitThreadLocals = \"" + threadLocal
+                                                + "\" in @TccBranch"));
             }
             captured.add(new ContextValue(
                     source.key(), typeOf(value).getName(), Json.wire().write(value)));
@@ -63,7 +71,7 @@ public final class TccThreadContext {
         return captured;
     }
 
-    public static boolean isStorable(Object value) {
+    private static boolean isStorable(Object value) {
         try {
             return isPlain(typeOf(value))
                     && ValueComparison.difference(

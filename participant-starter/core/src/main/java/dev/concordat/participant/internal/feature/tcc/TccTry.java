@@ -59,8 +59,9 @@ final class TccTry {
             if (!database.isSupported()) {
                 throw refused("its database cannot store TCC records. Use PostgreSQL, MySQL or MariaDB");
             }
-            StoredArguments arguments =
-                    new StoredArguments(values.writeArguments(method, call.getArguments()), threadContext.capture());
+            StoredArguments arguments = new StoredArguments(
+                    values.writeArguments(method, call.getArguments()),
+                    threadContext.capture(method.omittedThreadLocals()));
             guardIfLocked();
             PersistenceContexts contexts = PersistenceContexts.suspend(call.getArguments());
             try {

@@ -56,7 +56,7 @@ class TccThreadContextTest {
     @MethodSource("values")
     void restoresARegisteredThreadLocalAndThenRemovesIt(Object value) {
         REGION.set(value);
-        String column = new StoredArguments(List.of(), context.capture()).format();
+        String column = new StoredArguments(List.of(), context.capture(List.of())).format();
         REGION.remove();
 
         Runnable reset = context.restore(BRANCH, StoredArguments.parse(column).context());
@@ -64,6 +64,15 @@ class TccThreadContextTest {
         reset.run();
 
         assertThat(REGION.get()).isNull();
+    }
+
+    @Test
+    void rejectsAThreadLocalThatCannotBeStoredUnlessItIsOmitted() {
+        REGION.set(new Object());
+
+        assertThatThrownBy(() -> context.capture(List.of("other")))
+                .hasMessageContainingAll("did not run", "omitThreadLocals = \"region\"");
+        assertThat(context.capture(List.of("region"))).isEmpty();
     }
 
     @Test
@@ -79,9 +88,9 @@ class TccThreadContextTest {
 
     @Test
     void columnMatchesTheGoldenFile() throws IOException {
-        StoredArguments without = new StoredArguments(List.of("\"context:\"", "7"), context.capture());
+        StoredArguments without = new StoredArguments(List.of("\"context:\"", "7"), context.capture(List.of()));
         REGION.set(5L);
-        StoredArguments with = new StoredArguments(without.texts(), context.capture());
+        StoredArguments with = new StoredArguments(without.texts(), context.capture(List.of()));
 
         List<String> golden = new ClassPathResource("golden/tcc-arguments.txt")
                 .getContentAsString(StandardCharsets.UTF_8)

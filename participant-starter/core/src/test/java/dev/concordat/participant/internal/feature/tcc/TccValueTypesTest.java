@@ -174,6 +174,6 @@ class TccValueTypesTest {
                 .findFirst()
                 .orElseThrow();
         return new TccMethod(
-                name, "tries", Tries.class, method, null, method, false, new DefaultTransactionAttribute());
+                name, "tries", Tries.class, method, null, method, false, List.of(), new DefaultTransactionAttribute());
     }
 }

@@ -188,7 +188,15 @@ class TccValuesTest {
     void handlerFailsIfAFieldOfTheResultWasRenamed() throws NoSuchMethodException {
         Method method = Tries.class.getMethod("charge");
         TccMethod charge = new TccMethod(
-                "charge", "tries", Tries.class, method, null, method, false, new DefaultTransactionAttribute());
+                "charge",
+                "tries",
+                Tries.class,
+                method,
+                null,
+                method,
+                false,
+                List.of(),
+                new DefaultTransactionAttribute());
 
         assertThatThrownBy(() -> values.readResult(charge, "{\"amount\":500}"))
                 .hasMessageContainingAll("amount", "cents");
@@ -215,6 +223,6 @@ class TccValuesTest {
                 .findFirst()
                 .orElseThrow();
         return new TccMethod(
-                "pay", "tries", Tries.class, method, null, method, false, new DefaultTransactionAttribute());
+                "pay", "tries", Tries.class, method, null, method, false, List.of(), new DefaultTransactionAttribute());
     }
 }
