@@ -792,6 +792,7 @@ abstract class IdempotencyCases {
 
     /** A principal whose {@code toString()} differs in each request. */
     private static final class Login {
+        @SuppressWarnings("UnusedVariable") // The starter reads it.
         final String token;
 
         Login(String token) {

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.springframework.transaction.annotation.Transactional;
 
-/** A method for each combination of annotation attributes that plans use. */
+/** A method for each combination of annotation attributes that plans use. An argument may hold a detached entity. */
 class AnnotatedMethods {
 
     /** The body is transient, so that it is not among the arguments that a key compares. */
@@ -49,7 +49,7 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key")
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true)
     public Receipt globalWithKey(Call call, Value argument) throws Exception {
         return call.body.call();
     }
@@ -69,17 +69,17 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock")
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true, locks = "#call.lock")
     public Receipt globalWithKeyAndLock(Call call, Value argument) throws Exception {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", prepare = Prepare.ON_REQUEST)
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true, prepare = Prepare.ON_REQUEST)
     public Receipt globalWithKeyAndConversation(Call call, Value argument) throws Exception {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", saga = true)
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true, saga = true)
     public Receipt globalWithKeyAndSaga(Call call, Value argument) throws Exception {
         return call.body.call();
     }
@@ -110,7 +110,7 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key")
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true)
     @Transactional
     public Receipt bothWithKey(Call call, Value argument) throws Exception {
         return call.body.call();
@@ -122,7 +122,7 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock")
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true, locks = "#call.lock")
     @Transactional
     public Receipt bothWithKeyAndLock(Call call, Value argument) throws Exception {
         return call.body.call();
@@ -133,7 +133,7 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", prepare = Prepare.ON_RETURN)
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true, prepare = Prepare.ON_RETURN)
     public Receipt earlyGlobalWithKey(Call call, Value argument) throws Exception {
         return call.body.call();
     }
@@ -143,7 +143,11 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock", prepare = Prepare.ON_RETURN)
+    @GlobalTransactional(
+            idempotencyKey = "#call.key",
+            tolerateUncomparedArguments = true,
+            locks = "#call.lock",
+            prepare = Prepare.ON_RETURN)
     public Receipt earlyGlobalWithKeyAndLock(Call call, Value argument) throws Exception {
         return call.body.call();
     }
@@ -154,7 +158,7 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", prepare = Prepare.ON_RETURN)
+    @GlobalTransactional(idempotencyKey = "#call.key", tolerateUncomparedArguments = true, prepare = Prepare.ON_RETURN)
     @Transactional
     public Receipt earlyBothWithKey(Call call, Value argument) throws Exception {
         return call.body.call();
@@ -166,7 +170,11 @@ class AnnotatedMethods {
         return call.body.call();
     }
 
-    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock", prepare = Prepare.ON_RETURN)
+    @GlobalTransactional(
+            idempotencyKey = "#call.key",
+            tolerateUncomparedArguments = true,
+            locks = "#call.lock",
+            prepare = Prepare.ON_RETURN)
     @Transactional
     public Receipt earlyBothWithKeyAndLock(Call call, Value argument) throws Exception {
         return call.body.call();

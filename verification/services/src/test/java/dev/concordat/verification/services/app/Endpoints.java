@@ -94,7 +94,9 @@ record Endpoints(
         for (Feature feature : request.plan().features()) {
             options = switch (feature) {
                 case LOCK -> options.withLocks(request.lock());
-                case KEY -> options.withIdempotencyKey(request.key(), argument);
+                case KEY ->
+                    options.withIdempotencyKey(request.key(), argument)
+                            .withTolerateUncomparedArguments(argument.customer() != null);
                 case SAGA -> options.withSaga();
                 case CONSISTENT_READ -> options.withSnapshot("caller", "callee");
                 case CONVERSATION, ONE_PHASE, TCC, OUTBOX -> options;
