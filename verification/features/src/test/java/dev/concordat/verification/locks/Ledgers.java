@@ -42,7 +42,7 @@ final class Ledgers implements AutoCloseable {
 
     record Service(String name, Database database) {}
 
-    /** Injects one instance with three services into all test classes of a run. */
+    /** Injects one instance with three services, which share their ShedLock jobs, into all test classes of a run. */
     static final class Shared implements ParameterResolver {
 
         @Override
@@ -54,7 +54,9 @@ final class Ledgers implements AutoCloseable {
         public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
             return context.getRoot()
                     .getStore(ExtensionContext.Namespace.GLOBAL)
-                    .computeIfAbsent(Ledgers.class, type -> new Ledgers("ledger", 3, Map.of()));
+                    .computeIfAbsent(
+                            Ledgers.class,
+                            type -> new Ledgers("ledger", 3, Map.of("concordat.locks.scheduler-scope", "shared")));
         }
     }
 

@@ -58,8 +58,7 @@ class TimedLockDeploymentIT {
                                     "concordat.coordinator.token", "token-for-tests-of-${spring.application.name}",
                                     "concordat.coordinator.draining", "true",
                                     "concordat.coordinator.clusters.b.urls",
-                                            b.url().toString(),
-                                    "concordat.locks.scheduler-scope", "service"))) {
+                                            b.url().toString()))) {
                 assertNamesStayDistinct(ledgers.bean(0, DistributedLocks.class));
                 assertJobsArePerService(ledgers);
                 await().atMost(MINUTE).untilAsserted(() -> assertThatThrownBy(() -> ledgers.inTransaction(

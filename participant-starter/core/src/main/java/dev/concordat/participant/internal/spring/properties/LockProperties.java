@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record LockProperties(
         @DefaultValue("10s") Duration maxWait,
         @DefaultValue("30s") Duration ttl,
-        @DefaultValue("shared") SchedulerScope schedulerScope) {
+        @DefaultValue("service") SchedulerScope schedulerScope) {
 
     public enum SchedulerScope {
         SHARED,
