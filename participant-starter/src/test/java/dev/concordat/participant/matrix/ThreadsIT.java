@@ -482,7 +482,7 @@ class ThreadsIT {
 
         assertThatThrownBy(() -> local.executeWithoutResult(status -> global.alone(() -> ledger.write("a"))))
                 .isInstanceOf(IllegalTransactionStateException.class)
-                .hasMessageContaining("cannot begin inside a local one");
+                .hasMessageContainingAll("cannot begin inside a local one", "REQUIRES_NEW", "idempotencyKey");
         assertThat(matrix.settledRows()).isEmpty();
     }
 
