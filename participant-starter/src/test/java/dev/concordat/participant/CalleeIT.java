@@ -10,6 +10,7 @@ import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.NotesApplication;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.PostgresServer;
 import java.net.http.HttpResponse;
@@ -25,11 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -49,11 +47,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests code of a monolith in a service : exception handlers, locks and retries. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("long")
 class CalleeIT {
 
-    private static final String UNDONE = "An error status has undone";
     private static final String LOCKS = "select pid from pg_locks where locktype = 'advisory' and objid = 7"
             + " and database = (select oid from pg_database where datname = current_database())";
 
@@ -166,7 +162,7 @@ class CalleeIT {
         @PostMapping("/cards/{operation}")
         void call(@PathVariable("operation") String operation) {
             switch (operation) {
-                case "pin-422" -> cards.recordWrongPin(422);
+                case "pin-403" -> cards.recordWrongPin(403);
                 case "pin-200" -> cards.recordWrongPin(200);
                 case "reading" -> cards.declineAfterReading();
                 case "rolling-back" -> cards.declineAndRollBack();
@@ -213,34 +209,31 @@ class CalleeIT {
     }
 
     @Test
-    void errorStatusThatUndoesACommittedLocalTransactionWarnsOnce(CapturedOutput output) throws Exception {
-        for (int i = 0; i < 2; i++) {
-            transaction = nextId();
-            assertThat(call("pin-422").statusCode()).isEqualTo(422);
-        }
+    void errorStatusThatUndoesACommittedLocalTransactionAborts() throws Exception {
+        var response = call("pin-403");
 
+        assertThat(response.statusCode()).isEqualTo(403);
+        assertThat(response.headers().firstValue(AbortHeader.NAME).orElseThrow())
+                .contains("branch-refused", "Declined", "success status", "NOT_SUPPORTED", "rollbackFor");
         assertThat(bank.notes()).isEmpty();
-        assertThat(output.getAll())
-                .containsOnlyOnce(UNDONE)
-                .contains("NOT_SUPPORTED", "method=" + Cards.class.getName() + ".recordWrongPin");
     }
 
     @Test
-    void successStatusKeepsThatLocalTransaction(CapturedOutput output) throws Exception {
+    void successStatusKeepsThatLocalTransaction() throws Exception {
         assertThat(call("pin-200").statusCode()).isEqualTo(200);
         order("prepare");
         order("commit");
 
         assertThat(bank.notes()).containsExactly("attempt");
-        assertThat(output).doesNotContain(UNDONE);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"reading", "rolling-back"})
-    void errorStatusThatUndoesNoCommittedWriteDoesNotWarn(String operation, CapturedOutput output) throws Exception {
-        assertThat(call(operation).statusCode()).isEqualTo(422);
+    void errorStatusThatUndoesNoCommittedWriteDoesNotAbort(String operation) throws Exception {
+        var response = call(operation);
 
-        assertThat(output).doesNotContain(UNDONE);
+        assertThat(response.statusCode()).isEqualTo(422);
+        assertThat(response.headers().firstValue(AbortHeader.NAME)).isEmpty();
     }
 
     @Test

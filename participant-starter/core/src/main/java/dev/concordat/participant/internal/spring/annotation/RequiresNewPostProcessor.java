@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.spring.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CommitsAfterExceptions;
 import dev.concordat.participant.internal.transaction.context.Overloads;
@@ -37,8 +36,6 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 public final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequiresNewPostProcessor.class);
-
-    private final WarnOnce warnedOfUndoneCommits = new WarnOnce();
 
     @Override
     public int getOrder() {
@@ -89,7 +86,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
                     name);
             return;
         }
-        CommitsAfterExceptions commits = new CommitsAfterExceptions(source, warnedOfUndoneCommits);
+        CommitsAfterExceptions commits = new CommitsAfterExceptions(source);
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(commits, commits));
         RequiresNewPointcut pointcut = new RequiresNewPointcut(source);
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new ClearingInterceptor()));

@@ -1,13 +1,12 @@
 package dev.concordat.participant.internal.transaction.context;
 
-import dev.concordat.participant.internal.support.WarnOnce;
+import dev.concordat.participant.internal.transaction.branch.AbortCause;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions.LocalTransaction;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
@@ -17,19 +16,16 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 
 /**
- * Warns if the error status of a call undoes writes that a {@code @Transactional} method has committed despite its exception. A
- * monolith would keep them. This advice runs directly inside the local transaction.
+ * Aborts the global transaction if the error status of a call undoes writes that a {@code @Transactional} method has committed
+ * despite its exception. Otherwise a caller that catches the error would commit without them. This advice runs directly inside the
+ * local transaction.
  */
 public final class CommitsAfterExceptions extends StaticMethodMatcherPointcut implements MethodInterceptor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CommitsAfterExceptions.class);
-
     private final TransactionAttributeSource source;
-    private final WarnOnce warned;
 
-    public CommitsAfterExceptions(TransactionAttributeSource source, WarnOnce warned) {
+    public CommitsAfterExceptions(TransactionAttributeSource source) {
         this.source = source;
-        this.warned = warned;
     }
 
     /** Matches the methods that have a {@code noRollbackFor} or declare an exception. */
@@ -65,31 +61,26 @@ public final class CommitsAfterExceptions extends StaticMethodMatcherPointcut im
         }
     }
 
-    private void watch(BranchScope scope, LocalTransaction local, Throwable thrown) {
-        String method = local.execution().getTransactionName();
+    private static void watch(BranchScope scope, LocalTransaction local, Throwable thrown) {
         local.afterCommittedWrite(() -> {
-            if (scope.extension(Warning.class).isEmpty() && !warned.hasWarned(method)) {
-                scope.extend(new Warning(scope, method, thrown.getClass(), warned));
+            if (scope.extension(AbortOnFailure.class).isEmpty()) {
+                scope.extend(new AbortOnFailure(scope, thrown.getClass()));
             }
         });
     }
 
-    private record Warning(BranchScope scope, String method, Class<?> exception, WarnOnce warned)
-            implements ScopeExtension {
+    private record AbortOnFailure(BranchScope scope, Class<?> exception) implements ScopeExtension {
 
         @Override
         public void beforeFailureResponse() {
-            if (warned.tryAcquire(method)) {
-                LOG.warn(
-                        "An error status has undone the writes of a local transaction that committed despite its"
-                                + " exception. To keep them if the caller commits, respond with a success status. To"
-                                + " keep them in any case, write in a method with @GlobalTransactional(propagation ="
-                                + " NOT_SUPPORTED). If they should be undone, list the exception in rollbackFor,"
-                                + " method={}, exception={}, transaction={}",
-                        method,
-                        exception.getName(),
-                        scope.transaction());
-            }
+            scope.branches()
+                    .setGlobalRollbackOnly(
+                            new AbortCause(
+                                    AbortCode.BRANCH_REFUSED,
+                                    "an error status of " + scope.branches().participant()
+                                            + " undid writes that @Transactional kept despite "
+                                            + exception.getSimpleName()
+                                            + ". Respond with a success status, write in a NOT_SUPPORTED global method, or list it in rollbackFor"));
         }
     }
 }
