@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
 import dev.concordat.participant.internal.transaction.context.Handover;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
+import dev.concordat.participant.internal.transaction.context.LockTolerance;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.context.PropagatingExecutor;
@@ -58,6 +59,22 @@ public final class GlobalTransactionContext {
     /** Acquires locks like {@link #lock(String...)}, and waits up to {@code maxWait}. */
     public static void lock(Duration maxWait, String... names) {
         GUARD.lock(scopeForLocks(), List.of(names), maxWait);
+    }
+
+    /**
+     * Lets the rest of this initiating method or incoming call query a {@code REPEATABLE READ} snapshot that is older than its
+     * locks. Such a query can miss the writes of a lock's previous holder. Does nothing outside a global transaction.
+     */
+    public static void tolerateOlderSnapshot() {
+        BranchScope.current().ifPresent(LockTolerance.OLDER_SNAPSHOT::grantIn);
+    }
+
+    /**
+     * Lets the rest of this initiating method or incoming call release a lock of {@code pg_advisory_lock} or {@code GET_LOCK}
+     * after a write. The lock's next holder may not see that write. Does nothing outside a global transaction.
+     */
+    public static void tolerateEarlyUnlock() {
+        BranchScope.current().ifPresent(LockTolerance.EARLY_UNLOCK::grantIn);
     }
 
     private static BranchScope scopeForLocks() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -13,6 +14,7 @@ import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -114,6 +116,8 @@ abstract class SessionLocksContract {
         service.new Caller(TestRules.EARLY_PREPARE).call(() -> {
             service.local.executeWithoutResult(status -> lock(service.jdbc, key));
             assertThat(isFree(key)).isFalse();
+            // MariaDB's first branch is prepared, and so counts as a write.
+            GlobalTransactionContext.tolerateEarlyUnlock();
             try (Connection anotherUser = service.mainPool.getConnection()) {
                 service.local.executeWithoutResult(status -> releases.add(unlock(service.jdbc, key)));
             }
@@ -175,6 +179,7 @@ abstract class SessionLocksContract {
                 2,
                 () -> service.local.executeWithoutResult(status -> {
                     int caller = callers.getAndIncrement();
+                    GlobalTransactionContext.tolerateEarlyUnlock();
                     lock(service.jdbc, keys.get(caller));
                     try {
                         service.jdbc.update("update item set parent = 1 where name = ?", "" + caller);
@@ -188,6 +193,25 @@ abstract class SessionLocksContract {
 
         assertThat(failures).hasSize(1);
         assertThat(keys).allMatch(this::isFree);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ON_REQUEST", "ON_RETURN"})
+    void lockEndsAfterItsReleaseWasRefused(Prepare prepare) {
+        assertThatThrownBy(() -> service.global(GlobalTransactionOptions.DEFAULTS.withPrepare(prepare), () -> {
+                    try (Connection connection = service.dataSource("main").getConnection()) {
+                        JdbcTemplate own = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+                        lock(own, key);
+                        service.local.executeWithoutResult(status -> add(service.jdbc, "a"));
+                        unlock(own, key);
+                    } catch (SQLException e) {
+                        throw new IllegalStateException(e);
+                    }
+                }))
+                .hasMessageContaining("between a write and the global commit");
+
+        SOON.until(() -> isFree(key) && borrowedConnections() == 0);
+        assertThat(service.committed("main")).isEmpty();
     }
 
     @ParameterizedTest

@@ -40,4 +40,9 @@ public final class BranchSnapshot {
         }
         return isolation == Connection.TRANSACTION_REPEATABLE_READ;
     }
+
+    /** Accepts the snapshot for the session-level locks so far, so that later calls can query it. */
+    public synchronized void forgetSessionLocks() {
+        hasLaterSessionLock = false;
+    }
 }

@@ -33,7 +33,6 @@ public final class BranchEnlistment {
     private final UndecidedWork undecidedWork;
     private final Dialects dialects = new Dialects();
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
-    private final LockWarnings lockWarnings = new LockWarnings();
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
     private boolean hasNoUndeclaredSettings;
@@ -123,10 +122,6 @@ public final class BranchEnlistment {
 
     Dialects dialects() {
         return dialects;
-    }
-
-    LockWarnings lockWarnings() {
-        return lockWarnings;
     }
 
     ReadConflicts readConflicts() {

@@ -63,8 +63,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
-        this.interceptor =
-                new StatementInterceptor(transaction, guard, unenlisted, router, target, enlistment.lockWarnings());
+        this.interceptor = new StatementInterceptor(transaction, guard, unenlisted, router, target);
     }
 
     private boolean isEnlisted() {

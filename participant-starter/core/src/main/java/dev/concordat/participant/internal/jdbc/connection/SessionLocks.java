@@ -84,7 +84,8 @@ final class SessionLocks implements PendingCallbacks.Resource {
         }
     }
 
-    private void keepCurrentSession() throws SQLException {
+    /** Keeps the current session out of the pool until its locks are released. */
+    void keepCurrentSession() throws SQLException {
         LockingSession session = guard.borrowed().markLocking(guard.rules().releaseSessionLocks());
 
         checkSchema();

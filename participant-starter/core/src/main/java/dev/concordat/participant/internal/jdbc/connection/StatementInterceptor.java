@@ -24,7 +24,6 @@ final class StatementInterceptor {
     private final UnenlistedWork unenlisted;
     private final StatementRouter router;
     private final TargetConnection target;
-    private final LockWarnings lockWarnings;
     private @Nullable String lastSql;
 
     StatementInterceptor(
@@ -32,9 +31,7 @@ final class StatementInterceptor {
             SessionGuard guard,
             UnenlistedWork unenlisted,
             StatementRouter router,
-            TargetConnection target,
-            LockWarnings lockWarnings) {
-        this.lockWarnings = lockWarnings;
+            TargetConnection target) {
         this.router = router;
         this.target = target;
         this.transaction = transaction;
@@ -123,10 +120,11 @@ final class StatementInterceptor {
             target.locks().beforeStatement(lastSql, branch != null);
         }
         if (lastSql != null && scope.isPresent() && !transaction.isIndependent()) {
-            lockWarnings.checkRelease(scope.get(), driver.rules().traits(lastSql));
+            LockGuard.checkRelease(
+                    scope.get(), branch, driver.rules().traits(lastSql), guard.connection(), target.locks());
         }
         if (lastSql != null && branch != null) {
-            lockWarnings.checkSnapshot(branch, driver.rules().traits(lastSql), guard.connection());
+            LockGuard.checkSnapshot(branch, driver.rules().traits(lastSql), guard.connection());
         }
         target.variables().beforeStatement(lastSql);
         if (branch != null) {
