@@ -428,10 +428,10 @@ class KeyedArgumentsIT extends KeyedShop {
     @ParameterizedTest(name = "{argumentSetName}")
     @MethodSource("values")
     void equalValuesRepeatACallAndOthersAreRejected(Object first, Object equal, Object different) {
-        assertThat(compare(first)).isOne();
+        assertThat(compareStrictly(first)).isOne();
 
-        assertThat(compare(equal)).isOne();
-        assertThatThrownBy(() -> compare(different)).isInstanceOf(IdempotencyKeyReusedException.class);
+        assertThat(compareStrictly(equal)).isOne();
+        assertThatThrownBy(() -> compareStrictly(different)).isInstanceOf(IdempotencyKeyReusedException.class);
     }
 
     @Test

@@ -124,6 +124,14 @@ class KeyedEntitiesIT extends KeyedShop {
     }
 
     @Test
+    void detachedEntityIsRejectedAndAManagedOneIsNot() {
+        long id = newCustomer();
+
+        assertThatThrownBy(() -> compareStrictly(find(id))).hasMessageContainingAll("Customer", "cannot be compared");
+        assertThat(inView(() -> compareStrictly(find(id)))).isOne();
+    }
+
+    @Test
     void newEntityIsComparedByItsFields() {
         Function<String, Customer> named = name -> {
             Customer customer = new Customer();

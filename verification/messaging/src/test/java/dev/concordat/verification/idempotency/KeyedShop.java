@@ -27,6 +27,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
@@ -83,6 +84,11 @@ abstract class KeyedShop {
     /** Calls one operation with this test's key, and returns the number of the run whose result it gets. */
     int compare(@Nullable Object argument) {
         return calls.count(key, argument, runs::incrementAndGet);
+    }
+
+    /** Like {@link #compare}, for an operation that rejects an argument that cannot be compared. */
+    int compareStrictly(Object argument) {
+        return calls.countStrictly(key, argument, runs::incrementAndGet);
     }
 
     @SpringBootConfiguration
@@ -152,6 +158,12 @@ abstract class KeyedShop {
 
         @GlobalTransactional(name = "count", idempotencyKey = "#id", tolerateUncomparedArguments = true)
         public int count(String id, @Nullable Object argument, IntSupplier work) {
+            return work.getAsInt();
+        }
+
+        /** A header is not compared, so only {@code argument} can be rejected. */
+        @GlobalTransactional(idempotencyKey = "#id")
+        public int countStrictly(String id, Object argument, @Header IntSupplier work) {
             return work.getAsInt();
         }
 
