@@ -593,6 +593,34 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/listeners:
+    post:
+      tags:
+      - Transactions
+      summary: Report or query whether after-commit listeners have run
+      description: "A called service reports its finished calls, and the initiator\
+        \ queries them for up to a second. No decision depends on it. Roles: client,\
+        \ participant, operator."
+      operationId: reportListeners
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ListenerReport"
+        required: true
+      responses:
+        "200":
+          description: "complete is true if there is nothing to wait for, or no leader"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ListenerProgress"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/lock:
     get:
       tags:
@@ -2659,6 +2687,49 @@ components:
       - read-only
       examples:
       - prepared
+    ListenerProgress:
+      type: object
+      examples:
+      - complete: true
+      properties:
+        complete:
+          type: boolean
+      required:
+      - complete
+    ListenerReport:
+      type: object
+      examples:
+      - finished:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+        awaited:
+        - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          branch: "1"
+      properties:
+        finished:
+          type: array
+          items:
+            $ref: "#/components/schemas/ListeningCall"
+        awaited:
+          type: array
+          items:
+            $ref: "#/components/schemas/ListeningCall"
+      required:
+      - awaited
+      - finished
+    ListeningCall:
+      type: object
+      examples:
+      - transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        branch: "1"
+      properties:
+        transaction:
+          type: string
+        branch:
+          type: string
+      required:
+      - branch
+      - transaction
     LockView:
       type: object
       examples:

@@ -68,7 +68,8 @@ management:
 
 springdoc:
   packages-to-scan: dev.concordat.coordinator.rest, dev.concordat.coordinator.cluster, dev.concordat.coordinator.history,
-    dev.concordat.coordinator.deadlock, dev.concordat.coordinator.cut, dev.concordat.coordinator.heartbeat
+    dev.concordat.coordinator.deadlock, dev.concordat.coordinator.cut, dev.concordat.coordinator.heartbeat,
+    dev.concordat.coordinator.listeners
   default-produces-media-type: application/json
   default-consumes-media-type: application/json
   swagger-ui:

@@ -26,6 +26,7 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.docs",
             "dev.concordat.coordinator.heartbeat",
             "dev.concordat.coordinator.history",
+            "dev.concordat.coordinator.listeners",
             "dev.concordat.coordinator.lra",
             "dev.concordat.coordinator.observability",
             "dev.concordat.coordinator.rest",

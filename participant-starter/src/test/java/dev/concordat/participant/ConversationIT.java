@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.testapp.CommitListener;
 import dev.concordat.participant.testapp.Journeys;
+import dev.concordat.participant.testapp.Markers;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -41,7 +42,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationIT {
 
-    private static final String MARKER = "\"[\\d.]+\\.00\\w+\";participant=\"bank\";vote=prepared, ";
     private static final Duration TIME = Duration.ofSeconds(20);
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -106,7 +106,7 @@ class ConversationIT {
         assertThat(first.statusCode()).isEqualTo(200);
         assertThat(branches(first)).isEqualTo(held);
         assertThat(first.headers().firstValue("Concordat-Branches").orElseThrow())
-                .containsPattern(MARKER);
+                .containsPattern(Markers.MARKER);
         assertThat(bank.prepared()).isEmpty();
         assertThat(bank.notes()).isEmpty();
         assertThat(sessions()).hasSize(1);
@@ -684,10 +684,8 @@ class ConversationIT {
 
     /** Returns the branch list without the markers, whose outcomes the listeners of the calls wait for. */
     private static String branches(HttpResponse<String> response) {
-        return response.headers()
-                .firstValue("Concordat-Branches")
-                .orElse("absent")
-                .replaceAll(MARKER, "");
+        return Markers.removeFrom(
+                response.headers().firstValue("Concordat-Branches").orElse("absent"));
     }
 
     /** Makes the coordinator report these transactions as committed. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.testapp.CommitListener;
+import dev.concordat.participant.testapp.Markers;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchCall;
@@ -315,7 +316,8 @@ class ParticipantIT {
     }
 
     private static String branches(HttpResponse<String> response) {
-        return response.headers().firstValue("Concordat-Branches").orElse("no header");
+        return Markers.removeFrom(
+                response.headers().firstValue("Concordat-Branches").orElse("no header"));
     }
 
     private String order(String order, String branch) {

@@ -21,6 +21,7 @@ public final class SharedRelay {
         CUTS("#cuts "),
         UNLISTED("#unlisted "),
         HEARTBEATS("#heartbeats "),
+        LISTENERS("#listeners "),
         /** Must be last, because it has no prefix. */
         POLLS("");
 

@@ -36,7 +36,7 @@ class FullNodeTest {
     private static final List<String> BOUNDED = List.of(
             "DELETE .*",
             "(POST|PUT) /v1/cluster/.*",
-            "(POST|PUT) /v1/(cut|gate|poll|wait|order|undecided|heartbeats).*",
+            "(POST|PUT) /v1/(cut|gate|poll|wait|order|undecided|heartbeats|listeners).*",
             "POST /v1/transactions/\\{id}/(retry|branches/\\{branch}/resolve)",
             "PUT " + LRA + "/\\{lra}/(renew|remove)");
 

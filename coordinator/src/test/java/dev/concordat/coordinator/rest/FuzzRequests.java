@@ -97,6 +97,10 @@ final class FuzzRequests {
                     "POST",
                     "/v1/heartbeats",
                     "{\"running\":[],\"held\":[{\"transaction\":\"01ARZ3NDEKTSV4RRFFQ69G5FAV\",\"timeout\":\"PT5S\",\"nodes\":3,\"name\":\"pay\"}]}"),
+            new Operation(
+                    "POST",
+                    "/v1/listeners",
+                    "{\"finished\":[{\"transaction\":\"01ARZ3NDEKTSV4RRFFQ69G5FAV\",\"branch\":\"1.000a\"}],\"awaited\":[]}"),
             new Operation("GET", "/v1/deadlocks", null),
             new Operation("POST", "/v1/cuts", "{\"participants\":[\"bank-a\"],\"timeout\":\"PT1S\"}"),
             new Operation("DELETE", "/v1/cuts/{cut}", null),

@@ -66,6 +66,23 @@ class HeartbeatApiTest {
     }
 
     @Test
+    void everyNodeKnowsWhichListenersHaveRun() {
+        String call = "{\"transaction\":\"" + nodes.getFirst().newId() + "\",\"branch\":\"1.000a\"}";
+        String query = "{\"finished\":[],\"awaited\":[" + call + "]}";
+        assertThat(nodes).noneMatch(node -> node.post("/v1/listeners", query)
+                .json()
+                .path("complete")
+                .asBoolean());
+
+        next().post("/v1/listeners", "{\"finished\":[" + call + "],\"awaited\":[]}");
+
+        assertThat(nodes).allMatch(node -> node.post("/v1/listeners", query)
+                .json()
+                .path("complete")
+                .asBoolean());
+    }
+
+    @Test
     void abortsHeldAndLockingTransactionsWithoutHeartbeatsAndKeepsThoseWithThem() {
         TransactionId healthy = nodes.getFirst().newId();
         TransactionId held = nodes.getFirst().newId();

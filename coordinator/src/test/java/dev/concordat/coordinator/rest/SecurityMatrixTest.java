@@ -57,6 +57,7 @@ class SecurityMatrixTest {
             Map.entry("unlisted", "--v"),
             Map.entry("reportOpen", "cp-"),
             Map.entry("reportHeartbeats", "cp-"),
+            Map.entry("reportListeners", "cp-"),
             Map.entry("participants", "-pv"),
             Map.entry("poll", "-p-"),
             Map.entry("reportWaits", "-p-"),

@@ -93,7 +93,8 @@ public @interface GlobalTransactional {
     /**
      * The longest wait after the decision until all databases show the commit, as {@code 1s} or {@code PT1S}. Defaults
      * to {@code concordat.await-completion}. With {@code 0s} the method returns at the decision, so a read-modify-write
-     * right after it can lose an update. Ignored if the method joins an existing transaction.
+     * right after it can lose an update. Up to 1 s of this time is spent waiting for the after-commit listeners of called
+     * services. Ignored if the method joins an existing transaction.
      */
     String awaitCompletion() default "";
 

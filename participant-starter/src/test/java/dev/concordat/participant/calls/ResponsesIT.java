@@ -2,6 +2,7 @@ package dev.concordat.participant.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.testapp.Markers;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.internal.id.TransactionIds;
@@ -301,6 +302,7 @@ class ResponsesIT {
     }
 
     private static String branches(HttpResponse<String> response) {
-        return response.headers().firstValue("Concordat-Branches").orElse("no header");
+        return Markers.removeFrom(
+                response.headers().firstValue("Concordat-Branches").orElse("no header"));
     }
 }

@@ -80,6 +80,8 @@ public final class RunningNotes implements AutoCloseable {
         // Journeys runs work without a local transaction, so that each test can begin its own.
         all.put("concordat.participant.missing-transactional", "allow");
         all.put("concordat.coordinator.urls", coordinator.url());
+        // The stub leaves many outcomes open.
+        all.put("concordat.callbacks.shutdown-patience", "1s");
         all.put("concordat.coordinator.decision-budget", "3s");
         all.put("concordat.recovery.grace", "1h");
         for (String property : properties) {

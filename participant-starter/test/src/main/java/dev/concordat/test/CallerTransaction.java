@@ -33,7 +33,8 @@ public interface CallerTransaction {
     List<BranchesHeader.Entry> branches();
 
     /**
-     * Commits, and waits for phase two unless it is held. Faults scripted for the next commit do not apply.
+     * Commits. Unless phase two is held, waits for it, and then up to 1 s for the after-commit listeners of the calls. Faults
+     * scripted for the next commit do not apply.
      *
      * @throws dev.concordat.participant.GlobalTransactionAbortedException if a branch refused or the transaction was aborted before
      */

@@ -14,6 +14,7 @@ import dev.concordat.protocol.CutResult;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.WaitsRequest;
 import dev.concordat.protocol.internal.HeartbeatReport;
+import dev.concordat.protocol.internal.ListenerReport;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -100,6 +101,7 @@ final class AuthenticationFilter extends OncePerRequestFilter {
                 && !request.getServletPath().equals(CutResult.PATH)
                 && !request.getServletPath().equals(WaitsRequest.PATH)
                 && !request.getServletPath().equals(HeartbeatReport.PATH)
+                && !request.getServletPath().equals(ListenerReport.PATH)
                 && !TICKET_CHECK.matcher(request.getServletPath()).matches()) {
             Callers.checkRateLimit(caller, limit);
         }

@@ -1,11 +1,13 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.feature.cache.CacheBeans;
 import dev.concordat.participant.internal.feature.cache.CacheGuard;
 import dev.concordat.participant.internal.transaction.context.EarlyCacheChanges;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -15,11 +17,16 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 
-/** Guards Spring's caches inside global transactions, if {@code @EnableCaching} is active. */
+/** Guards Spring's caches inside global transactions. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
-@ConditionalOnBean(CacheOperationSource.class)
 class CachingAutoConfiguration {
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static CacheBeans concordatCacheBeans(ConfigurableListableBeanFactory beans) {
+        return new CacheBeans(beans);
+    }
 
     /**
      * The outermost advisor, so that it ignores a method that begins the global transaction itself. Such a method
@@ -27,6 +34,7 @@ class CachingAutoConfiguration {
      */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnBean(CacheOperationSource.class)
     static Advisor concordatEarlyCacheChanges() {
         EarlyCacheChanges changes = new EarlyCacheChanges();
         DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(changes, changes);
@@ -38,7 +46,8 @@ class CachingAutoConfiguration {
     @Bean(name = CacheGuard.BEAN_NAME, autowireCandidate = false)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @Lazy(false)
-    static CacheGuard concordatCacheGuard(ListableBeanFactory beans) {
-        return new CacheGuard(beans);
+    @ConditionalOnBean(CacheOperationSource.class)
+    static CacheGuard concordatCacheGuard(ListableBeanFactory beans, CacheBeans caches) {
+        return new CacheGuard(beans, caches);
     }
 }

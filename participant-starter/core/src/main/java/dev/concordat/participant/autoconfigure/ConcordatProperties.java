@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -15,8 +16,8 @@ import org.springframework.boot.sql.init.DatabaseInitializationMode;
  * @param enabled Whether to enable the starter.
  * @param clusterId Cluster id of the coordinators.
  * @param timeout Default time allowed for a global transaction until its decision.
- * @param awaitCompletion Maximum time that a method waits after the decision until all databases show the commit. With
- *     0, a read-modify-write right after the commit can lose an update.
+ * @param awaitCompletion Maximum time that a method waits after the decision until all databases show the commit. Defaults
+ *     to concordat.coordinator.decision-budget. With 0, a read-modify-write right after the commit can lose an update.
  * @param coordinator connection to the coordinators
  * @param participant how this service participates
  * @param propagation which hosts receive the global transaction
@@ -28,12 +29,16 @@ public record ConcordatProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("concordat") String clusterId,
         @DefaultValue("30s") Duration timeout,
-        @DefaultValue("1s") Duration awaitCompletion,
+        Duration awaitCompletion,
         @DefaultValue Coordinator coordinator,
         @DefaultValue Participant participant,
         @DefaultValue Propagation propagation,
         @DefaultValue PhaseTwo phaseTwo,
         @DefaultValue Recovery recovery) {
+
+    public ConcordatProperties {
+        awaitCompletion = Objects.requireNonNullElse(awaitCompletion, coordinator.decisionBudget());
+    }
 
     /**
      * Connection to the coordinators.

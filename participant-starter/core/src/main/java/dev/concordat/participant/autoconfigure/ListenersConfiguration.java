@@ -4,15 +4,24 @@ import dev.concordat.participant.internal.adapter.contextpropagation.ContextProp
 import dev.concordat.participant.internal.adapter.servlet.RequestThreadLocals;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.listeners.AwaitedOutcomes;
+import dev.concordat.participant.internal.feature.listeners.CallbackAdmission;
+import dev.concordat.participant.internal.feature.listeners.ListenerDrain;
 import dev.concordat.participant.internal.feature.listeners.ListenerFactory;
 import dev.concordat.participant.internal.feature.listeners.ListenerFeature;
+import dev.concordat.participant.internal.feature.listeners.ListenerReports;
 import dev.concordat.participant.internal.feature.listeners.LocalCommitPostProcessor;
 import dev.concordat.participant.internal.feature.listeners.OutcomeInquiries;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.spring.properties.CallbackProperties;
+import dev.concordat.participant.internal.spring.properties.ShutdownProperties;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
+import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.RegisteredThreadLocals;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -22,6 +31,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -29,6 +39,8 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(CallbackProperties.class)
 class ListenersConfiguration {
+
+    private static final Duration IMMEDIATE_SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -47,14 +59,17 @@ class ListenersConfiguration {
     }
 
     @Bean
-    static LocalCommitPostProcessor concordatLocalCommitPostProcessor() {
-        return new LocalCommitPostProcessor();
+    static LocalCommitPostProcessor concordatLocalCommitPostProcessor(ObjectProvider<CallbackAdmission> admission) {
+        return new LocalCommitPostProcessor(SingletonSupplier.of(admission::getObject)::obtain);
     }
 
     @Bean
     @ConditionalOnMissingBean
-    CallbackThreads concordatCallbackThreads(CallbackProperties properties) {
-        return new CallbackThreads(properties.threads(), properties.queue(), properties.shutdownPatience());
+    CallbackThreads concordatCallbackThreads(CallbackProperties properties, Environment environment) {
+        Duration shutdownTimeout = Objects.requireNonNullElseGet(
+                properties.shutdownPatience(),
+                () -> ShutdownProperties.gracefulTimeout(environment).orElse(IMMEDIATE_SHUTDOWN_TIMEOUT));
+        return new CallbackThreads(properties.threads(), properties.queue(), shutdownTimeout);
     }
 
     @Bean
@@ -70,11 +85,28 @@ class ListenersConfiguration {
                 new OutcomeInquiries(clusters, identity::participant),
                 transaction -> local.obtain().hasPrepared(transaction),
                 threads,
-                new AwaitedOutcomes.Limits(properties.kept(), properties.shutdownPatience()));
+                new ListenerReports(clusters),
+                properties.kept());
     }
 
     @Bean
-    ListenerFeature concordatListenerFeature(AwaitedOutcomes outcomes, BeanFactory beans, Clusters clusters) {
-        return new ListenerFeature(outcomes, threadLocals(beans), clusters);
+    ListenerDrain concordatListenerDrain(AwaitedOutcomes outcomes) {
+        return new ListenerDrain(outcomes);
+    }
+
+    @Bean
+    CallbackAdmission concordatCallbackAdmission(
+            CallbackThreads threads, AwaitedOutcomes outcomes, ObjectProvider<DeferredCallbacks> deferred) {
+        Supplier<@Nullable DeferredCallbacks> ofSagas = SingletonSupplier.ofNullable(deferred::getIfAvailable);
+        return new CallbackAdmission(threads, outcomes::size, () -> {
+            DeferredCallbacks callbacks = ofSagas.get();
+            return callbacks == null ? 0 : callbacks.pendingCount();
+        });
+    }
+
+    @Bean
+    ListenerFeature concordatListenerFeature(
+            AwaitedOutcomes outcomes, BeanFactory beans, Clusters clusters, CallbackAdmission admission) {
+        return new ListenerFeature(outcomes, threadLocals(beans), clusters, admission);
     }
 }

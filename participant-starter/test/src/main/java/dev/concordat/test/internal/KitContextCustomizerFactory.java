@@ -56,6 +56,10 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
                     .getPropertySources()
                     .addLast(new MapPropertySource(
                             "concordatTestDatabases", Map.of("concordat.participant.unflushed-commits", "allow")));
+            // The kit's coordinator responds after phase two, so this only limits the wait after a scripted fault.
+            environment
+                    .getPropertySources()
+                    .addLast(new MapPropertySource("concordatTestWait", Map.of("concordat.await-completion", "1s")));
 
             AnnotatedBeanDefinitionReader reader =
                     new AnnotatedBeanDefinitionReader((BeanDefinitionRegistry) context.getBeanFactory(), environment);

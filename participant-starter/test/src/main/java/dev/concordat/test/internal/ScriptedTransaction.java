@@ -156,6 +156,7 @@ final class ScriptedTransaction implements CallerTransaction {
                 throw new GlobalTransactionAbortedException(
                         id, reason, transactions.refusal(id).orElse("the coordinator decided to abort"), null);
             }
+            transactions.listeners().await(id, requests());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted during the commit of " + id, e);

@@ -34,6 +34,8 @@ public final class Applications {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);
         settings.put("spring.main.web-application-type", "none");
+        // A commit does not wait long for a handler or service that a test has blocked.
+        settings.put("concordat.await-completion", "1s");
         settings.put(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());

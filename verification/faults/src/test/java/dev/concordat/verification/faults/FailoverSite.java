@@ -81,6 +81,8 @@ final class FailoverSite implements AutoCloseable {
         settings.put("spring.datasource.password", ReplicatedDatabase.PASSWORD);
         settings.put("spring.datasource.hikari.maximum-pool-size", "20");
         settings.put("spring.http.clients.read-timeout", "10s");
+        // A commit does not wait long for a service or database that a test has stopped.
+        settings.put("concordat.await-completion", "1s");
         settings.put("concordat.coordinator.urls", coordinator.url().toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         // Patroni starts with asynchronous replication, which the audit must report.

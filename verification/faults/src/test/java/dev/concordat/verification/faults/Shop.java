@@ -188,6 +188,8 @@ final class Shop implements AutoCloseable {
         settings.put("spring.datasource.username", database.user());
         settings.put("spring.datasource.password", database.password());
         settings.put("spring.http.clients.read-timeout", "10s");
+        // A commit does not wait long for a service or database that a test has stopped.
+        settings.put("concordat.await-completion", "1s");
         settings.put(
                 "concordat.coordinator.urls",
                 coordinators.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")));

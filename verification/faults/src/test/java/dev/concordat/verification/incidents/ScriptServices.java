@@ -85,6 +85,8 @@ final class ScriptServices implements AutoCloseable {
         settings.put("spring.datasource.url", database.url());
         settings.put("spring.datasource.username", database.user());
         settings.put("spring.datasource.password", database.password());
+        // A commit does not wait long for a service or database that a test has stopped.
+        settings.put("concordat.await-completion", "1s");
         settings.put("concordat.coordinator.urls", coordinator.toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
         settings.put("concordat.propagation.secrets", SECRET);

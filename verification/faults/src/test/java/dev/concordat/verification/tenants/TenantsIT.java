@@ -218,6 +218,8 @@ class TenantsIT {
         settings.put("spring.datasource.url", database.url());
         settings.put("spring.datasource.username", database.user());
         settings.put("spring.datasource.password", database.password());
+        // A commit does not wait long for a service or database that a test has stopped.
+        settings.put("concordat.await-completion", "1s");
         settings.put(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());

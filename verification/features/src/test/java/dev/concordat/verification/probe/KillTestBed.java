@@ -130,6 +130,8 @@ final class KillTestBed implements TestBed, AutoCloseable {
                 "--spring.main.banner-mode=off",
                 "--concordat.participant.instance=" + place,
                 "--concordat.timeout=10s",
+                // A commit does not wait long for a service or database that a test has stopped.
+                "--concordat.await-completion=1s",
                 "--concordat.coordinator.urls="
                         + String.join(
                                 ",",

@@ -167,6 +167,17 @@ class KitIT extends Shop.OnPostgres {
     }
 
     @Test
+    void commitOfATestWaitsForAfterCommitCallbacks() throws Exception {
+        CallerTransaction transaction = concordat.begin();
+        transaction.mvc().perform(post("/announced/book")).andExpect(status().isOk());
+        assertThat(Shop.Endpoints.ANNOUNCED).isEmpty();
+
+        transaction.commit();
+
+        assertThat(Shop.Endpoints.ANNOUNCED).containsExactly("book");
+    }
+
+    @Test
     void duplicatedCommitIsAcknowledged() {
         concordat.duplicatePhaseTwo();
 

@@ -6,18 +6,23 @@ import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.event.TransactionPhase.AFTER_COMMIT;
 import static org.springframework.transaction.event.TransactionPhase.BEFORE_COMMIT;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -32,6 +37,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.Cache;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.client.HttpServerErrorException;
@@ -402,6 +409,100 @@ class ListenersIT {
                 .get(item, () -> "1")
                 .equals(stock.values().get(item, () -> "miss")));
         assertThat(cachedCount()).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ON_RETURN"})
+    void methodReturnsAfterTheListenersOfItsCallees(Prepare prepare) {
+        Runnable slow = () -> await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+        // The wait is limited, so a cold or busy machine may need another attempt.
+        await().atMost(LIMIT).pollInSameThread().untilAsserted(() -> {
+            String name = UUID.randomUUID().toString();
+            run(shop, prepare, () -> {
+                stock.call(() -> {
+                    stock.insert(name);
+                    stock.publish(name, AFTER_COMMIT, slow);
+                });
+                mail.call(() -> mail.publish(name, AFTER_COMMIT, slow));
+            });
+
+            assertThat(List.of(stock.received(), mail.received()))
+                    .allMatch(events -> events.contains("committed " + name));
+        });
+    }
+
+    @Test
+    void hangingListenersRefuseFurtherOnesAndFinishDuringTheShutdown() {
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        List<String> received;
+        try (EventService busy = EventService.withDatabase(
+                "event-busy", "concordat.callbacks.threads=1", "concordat.callbacks.queue=1")) {
+            received = busy.received();
+            try {
+                for (String name : List.of("a", "b")) {
+                    // The second transaction gets the lock while the listener of the first hangs.
+                    shop.context()
+                            .getBean(GlobalTransactionTemplate.class)
+                            .execute(GlobalTransactionOptions.DEFAULTS.withLocks(item), transaction -> {
+                                busy.call(() -> {
+                                    busy.insert(item + name);
+                                    busy.publish(name, AFTER_COMMIT, gate::join);
+                                });
+                                return true;
+                            });
+                    assertThat(busy.count(item + name)).isEqualTo("1");
+                }
+                await().atMost(LIMIT).until(busy.context().getBean(CallbackThreads.class)::isFull);
+
+                assertThatThrownBy(() -> commit(() -> busy.call(() -> busy.publish("c"))))
+                        .isInstanceOf(HttpServerErrorException.ServiceUnavailable.class);
+                assertThatThrownBy(() -> run(busy, Prepare.DEFAULT, () -> busy.publish("d")))
+                        .isInstanceOfSatisfying(
+                                BranchRefusedException.class,
+                                refused -> assertThat(refused.isOverload()).isTrue());
+                commit(() -> busy.call(() -> busy.insert(item)));
+                assertThat(busy.count(item)).isEqualTo("1");
+            } finally {
+                var unused = gate.completeOnTimeout(true, 7, TimeUnit.SECONDS);
+            }
+        }
+
+        // The shutdown has waited for the first listener, and the second has still found its bean.
+        assertThat(received).containsExactly("committed a", "committed b");
+    }
+
+    @Test
+    void directEvictionOfACalleeIsRepeatedAfterTheCommit() {
+        Cache cache = Objects.requireNonNull(
+                stock.context().getBean(ConcurrentMapCacheManager.class).getCache("direct"));
+
+        commit(() -> {
+            stock.call(() -> {
+                stock.insert(item);
+                cache.evict(item);
+            });
+            GlobalTransactionContext.outside(() -> cache.put(item, stock.count(item)))
+                    .run();
+        });
+
+        assertThat(cache.get(item, () -> stock.count(item))).isEqualTo("1");
+    }
+
+    @Test
+    void directPutIsStoredFromALocalTransactionAndFromAListener() {
+        Cache cache = Objects.requireNonNull(
+                shop.context().getBean(ConcurrentMapCacheManager.class).getCache("direct"));
+
+        commit(() -> shop.inTransaction(() -> {
+            shop.insert(item);
+            cache.put(item, "written");
+            shop.publish("a", AFTER_COMMIT, () -> cache.put(item + "a", "announced"));
+        }));
+        abort(() -> shop.inTransaction(() -> cache.put(item + "b", "undone")));
+
+        assertThat(cache.get(item, String.class)).isEqualTo("written");
+        assertThat(cache.get(item + "a", String.class)).isEqualTo("announced");
+        assertThat(cache.get(item + "b")).isNull();
     }
 
     @Test

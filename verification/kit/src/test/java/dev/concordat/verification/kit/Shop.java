@@ -1,10 +1,13 @@
 package dev.concordat.verification.kit;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.tcc.CannotCancelException;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +19,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -104,6 +109,10 @@ class Shop {
 
     @RestController
     static class Endpoints {
+
+        /** Items whose slow after-commit callback has run. */
+        static final Set<String> ANNOUNCED = ConcurrentHashMap.newKeySet();
+
         private final JdbcClient jdbc;
 
         private final TransactionTemplate transactions;
@@ -111,6 +120,18 @@ class Shop {
         Endpoints(JdbcClient jdbc, TransactionTemplate transactions) {
             this.transactions = transactions;
             this.jdbc = jdbc;
+        }
+
+        @PostMapping("/announced/{item}")
+        @Transactional
+        public void addAndAnnounce(@PathVariable String item) {
+            add(item);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    await().pollDelay(Duration.ofMillis(100)).until(() -> ANNOUNCED.add(item));
+                }
+            });
         }
 
         @PostMapping("/later/{item}")

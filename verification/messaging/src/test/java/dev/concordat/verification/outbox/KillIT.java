@@ -90,6 +90,8 @@ class KillIT {
                         "--spring.kafka.template.default-topic=" + topic,
                         "--spring.main.web-application-type=none",
                         "--concordat.timeout=15s",
+                        // A commit does not wait long for a service or database that a test has stopped.
+                        "--concordat.await-completion=1s",
                         "--concordat.coordinator.urls=" + coordinator.url()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

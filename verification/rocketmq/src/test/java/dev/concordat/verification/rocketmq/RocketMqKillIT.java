@@ -107,6 +107,8 @@ class RocketMqKillIT {
                         "--rocketmq.producer.send-message-timeout=3000",
                         "--concordat.timeout=5s",
                         "--concordat.propagation.accept-unsigned=true",
+                        // A commit does not wait long for a service or database that a test has stopped.
+                        "--concordat.await-completion=1s",
                         "--concordat.coordinator.urls=" + coordinator.url()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

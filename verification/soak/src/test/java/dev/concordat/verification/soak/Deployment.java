@@ -193,6 +193,8 @@ final class Deployment implements AutoCloseable {
                 "--management.endpoints.web.exposure.include=health,prometheus",
                 "--soak.events=" + Files.createFile(eventFile(name)),
                 "--concordat.propagation.secrets=a-secret-that-only-these-tests-use",
+                // A commit does not wait long for a service or database that a test has stopped.
+                "--concordat.await-completion=1s",
                 "--concordat.coordinator.urls="
                         + stack.coordinators().stream()
                                 .map(node -> node.url().toString())

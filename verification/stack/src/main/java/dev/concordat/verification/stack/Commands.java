@@ -87,6 +87,8 @@ public final class Commands {
                 ports.transfer(),
                 database,
                 List.of(
+                        // The demo and the chaos runs go on while a bank is stopped.
+                        "--concordat.await-completion=1s",
                         "--transfer.data-dir=" + data.resolve("transfer"),
                         "--transfer.banks.bank-a=" + url("bank-a", ports.bankA()),
                         "--transfer.banks.bank-b=" + url("bank-b", ports.bankB())));

@@ -21,7 +21,6 @@ public final class ExpiringCache<K, V> {
     private final long ttlNanos;
     private final LongSupplier nanos;
     private final Map<K, Item<V>> items = new LinkedHashMap<>();
-    private long evictions;
 
     private record Item<V>(V value, long storedAt) {}
 
@@ -84,7 +83,6 @@ public final class ExpiringCache<K, V> {
         Iterator<Item<V>> oldest = items.values().iterator();
         while (oldest.hasNext() && isExpired(oldest.next(), now)) {
             oldest.remove();
-            evictions++;
         }
     }
 
@@ -92,15 +90,6 @@ public final class ExpiringCache<K, V> {
         Iterator<Item<V>> oldest = items.values().iterator();
         oldest.next();
         oldest.remove();
-        evictions++;
-    }
-
-    /** Returns how many entries expired or were evicted since the previous call. */
-    public synchronized long drainEvictionCount() {
-        evictExpired(nanos.getAsLong());
-        long count = evictions;
-        evictions = 0;
-        return count;
     }
 
     /** Returns all unexpired entries, oldest first. */

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ public final class TransparentProxy {
 
     /** Returns a proxy of a library's interface. */
     public static Object of(Class<?> type, InvocationHandler handler, Consumer<Throwable> onUndeclared) {
-        return instantiate(OF_INTERFACE.get(type), onUndeclared, handler);
+        return attach(OBJENESIS.newInstance(OF_INTERFACE.get(type)), onUndeclared, handler);
     }
 
     /** Whether this is a proxy with a handler of this class. */
@@ -80,8 +81,9 @@ public final class TransparentProxy {
     /** Returns a proxy that reveals no target to Spring. Its class is defined in the package of {@code neighbour}. */
     public static Object opaque(
             Class<?> neighbour, Class<?> superclass, List<Class<?>> interfaces, InvocationHandler handler) {
-        return instantiate(
-                generate(neighbour, TAG + "Opaque", superclass, interfaces.toArray(Class<?>[]::new)),
+        return attach(
+                OBJENESIS.newInstance(
+                        generate(neighbour, TAG + "Opaque", superclass, interfaces.toArray(Class<?>[]::new))),
                 undeclared -> {},
                 handler);
     }
@@ -97,17 +99,27 @@ public final class TransparentProxy {
 
     /** Returns a proxy of the target's class, which Spring takes for one of its own. */
     public static Object ofClass(Object target, MethodInterceptor advice, Consumer<Throwable> onUndeclared) {
-        return advise(target, true, advice, onUndeclared);
+        return advise(target, true, advice, onUndeclared, OBJENESIS::newInstance);
+    }
+
+    /** Like {@link #ofClass}, for a class whose final methods read fields. {@code instantiator} initializes those. */
+    public static Object ofInitializedClass(
+            Object target, MethodInterceptor advice, Function<Class<?>, Object> instantiator) {
+        return advise(target, true, advice, undeclared -> {}, instantiator);
     }
 
     /** Like {@link #ofClass}, for a class that cannot be extended: the proxy has only the target's interfaces. */
     public static Object ofInterfaces(Object target, MethodInterceptor advice, Consumer<Throwable> onUndeclared) {
-        return advise(target, false, advice, onUndeclared);
+        return advise(target, false, advice, onUndeclared, OBJENESIS::newInstance);
     }
 
     @SuppressWarnings("ReferenceEquality")
     private static Object advise(
-            Object target, boolean ofClass, MethodInterceptor advice, Consumer<Throwable> onUndeclared) {
+            Object target,
+            boolean ofClass,
+            MethodInterceptor advice,
+            Consumer<Throwable> onUndeclared,
+            Function<Class<?>, Object> instantiator) {
         ProxyFactory config = new ProxyFactory(target);
         config.setProxyTargetClass(ofClass);
         config.addAdvice(advice);
@@ -121,7 +133,7 @@ public final class TransparentProxy {
         if (generated == null) {
             return ofClass ? config.getProxy(type.getClassLoader()) : config.getProxy();
         }
-        return instantiate(generated, onUndeclared, (proxy, method, arguments) -> {
+        return attach(instantiator.apply(generated), onUndeclared, (proxy, method, arguments) -> {
             if (method.getDeclaringClass().isInterface()
                     && method.getDeclaringClass().isAssignableFrom(Advised.class)) {
                 return AopUtils.invokeJoinpointUsingReflection(config, method, arguments);
@@ -169,8 +181,8 @@ public final class TransparentProxy {
         return enhancer.createClass();
     }
 
-    private static Object instantiate(Class<?> type, Consumer<Throwable> onUndeclared, InvocationHandler handler) {
-        Factory proxy = (Factory) OBJENESIS.newInstance(type);
+    private static Object attach(Object instance, Consumer<Throwable> onUndeclared, InvocationHandler handler) {
+        Factory proxy = (Factory) instance;
         proxy.setCallbacks(new Callback[] {new Dispatcher(handler, onUndeclared), NoOp.INSTANCE});
         return proxy;
     }

@@ -41,8 +41,6 @@ class ExpiringCacheTest {
         assertThat(cache.get("b")).isEmpty();
         assertThat(cache.get("a")).contains(3);
         assertThat(cache.get("c")).contains(4);
-        assertThat(cache.drainEvictionCount()).isOne();
-        assertThat(cache.drainEvictionCount()).isZero();
     }
 
     @Test
@@ -52,7 +50,6 @@ class ExpiringCacheTest {
         cache.put("b", 2);
 
         assertThat(cache.size()).isOne();
-        assertThat(cache.drainEvictionCount()).isOne();
     }
 
     @Test

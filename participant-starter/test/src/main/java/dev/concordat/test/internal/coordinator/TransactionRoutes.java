@@ -14,6 +14,7 @@ import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.ListenerReport;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ final class TransactionRoutes {
         router.add("POST", "/v1/transactions/*/abort", this::abort);
         router.add("POST", "/v1/commits", this::commitAll);
         router.add("POST", "/v1/outcomes", this::outcomes);
+        router.add("POST", ListenerReport.PATH, request -> transactions
+                .listeners()
+                .receive(request.body(ListenerReport.class)));
     }
 
     private static TransactionId id(Router.Request request) {

@@ -42,11 +42,17 @@ public final class Transactions {
     private final Map<TransactionId, Transaction> all = Collections.synchronizedMap(new LinkedHashMap<>());
     private final Dispatcher dispatcher;
     private final Faults faults;
+    private final FinishedListeners listeners;
     private final ReentrantLock gate = new ReentrantLock(true);
 
     Transactions(Dispatcher dispatcher, Faults faults) {
         this.dispatcher = dispatcher;
         this.faults = faults;
+        this.listeners = new FinishedListeners(faults);
+    }
+
+    public FinishedListeners listeners() {
+        return listeners;
     }
 
     /** Returns a new transaction id. */

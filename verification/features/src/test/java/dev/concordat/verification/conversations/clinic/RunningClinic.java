@@ -43,6 +43,8 @@ final class RunningClinic implements AutoCloseable {
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
                 "--concordat.participant.instance=" + instance,
+                // A commit does not wait long for a service or database that a test has stopped.
+                "--concordat.await-completion=1s",
                 "--concordat.coordinator.urls=" + sharedServers.coordinator());
     }
 

@@ -55,8 +55,14 @@ final class CompletionWaiter {
                 } else if (committed.completed()) {
                     return List.of();
                 } else if (reply instanceof RequestResult.Responded response) {
-                    unconfirmed =
-                            unconfirmed(ResponseBodies.tree(response.body()).path("branches"), unconfirmed);
+                    List<JsonValue> open = openBranches(response);
+                    if (!open.isEmpty()) {
+                        unconfirmed = participants(open);
+                        // Only an operator can finish a hazard.
+                        if (open.stream().allMatch(branch -> state(branch).equals("hazard"))) {
+                            break;
+                        }
+                    }
                 }
                 pause(reply, deadline);
             }
@@ -66,14 +72,23 @@ final class CompletionWaiter {
         return unconfirmed;
     }
 
-    private static List<String> unconfirmed(JsonValue branches, List<String> before) {
-        List<String> open = branches.valueStream()
-                .filter(branch -> !List.of("committed", "aborted", "read-only")
-                        .contains(branch.path("state").asString("")))
+    private static List<JsonValue> openBranches(RequestResult.Responded response) {
+        return ResponseBodies.tree(response.body())
+                .path("branches")
+                .valueStream()
+                .filter(branch -> !List.of("committed", "aborted", "read-only").contains(state(branch)))
+                .toList();
+    }
+
+    private static String state(JsonValue branch) {
+        return branch.path("state").asString("");
+    }
+
+    private static List<String> participants(List<JsonValue> branches) {
+        return branches.stream()
                 .map(branch -> branch.path("participant").asString(""))
                 .distinct()
                 .toList();
-        return open.isEmpty() ? before : open;
     }
 
     /** Pauses before the next request, because nodes may reject it or be configured not to wait for branches. */

@@ -32,6 +32,7 @@ public final class CoordinatorClient {
     private final ClusterStateClient clusterState;
     private final ParticipantDirectory participants;
     private final HeartbeatClient heartbeats;
+    private final ListenerClient listeners;
     private final boolean awaitsCompletion;
 
     /** Creates a client with its own connection pool. */
@@ -46,6 +47,7 @@ public final class CoordinatorClient {
         this.clusterState = new ClusterStateClient(transport);
         this.participants = new ParticipantDirectory(transport);
         this.heartbeats = new HeartbeatClient(transport);
+        this.listeners = new ListenerClient(transport);
     }
 
     /**
@@ -110,6 +112,11 @@ public final class CoordinatorClient {
      */
     public List<String> awaitCompletion(TransactionId transaction, List<BranchRequest> branches, Duration limit) {
         return completion.awaitCompletion(transaction, branches, limit);
+    }
+
+    /** Returns the client through which initiators wait for the listeners of their callees. */
+    public ListenerClient listeners() {
+        return listeners;
     }
 
     /** Requests the decision to abort a transaction whose origin the coordinators already have. */

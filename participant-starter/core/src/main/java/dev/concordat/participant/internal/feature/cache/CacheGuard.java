@@ -31,12 +31,13 @@ public final class CacheGuard implements CacheResolver, SmartInitializingSinglet
     public static final String BEAN_NAME = "concordatCacheGuard";
 
     private final ListableBeanFactory beans;
-    private final PendingEvictions pending = new PendingEvictions();
+    private final PendingEvictions pending;
     private final Map<CacheOperation, Original> originals = new ConcurrentHashMap<>();
 
     private record Original(CacheOperation operation, CacheResolver resolver) {}
 
-    public CacheGuard(ListableBeanFactory beans) {
+    public CacheGuard(ListableBeanFactory beans, CacheBeans caches) {
+        this.pending = caches.pending();
         this.beans = beans;
     }
 
@@ -60,7 +61,7 @@ public final class CacheGuard implements CacheResolver, SmartInitializingSinglet
     Collection<? extends Cache> guard(Collection<? extends Cache> caches, boolean replaces) {
         BranchScope scope = BranchScope.current().orElse(null);
         return caches.stream()
-                .map(cache -> new GuardedCache(cache, scope, replaces, pending))
+                .map(cache -> new GuardedCache(CacheBeans.unwrap(cache), scope, replaces, pending))
                 .toList();
     }
 

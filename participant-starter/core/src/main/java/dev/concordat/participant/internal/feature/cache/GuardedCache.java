@@ -13,7 +13,7 @@ import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * A cache as one invocation of an annotated method sees it.
+ * A cache as one invocation of an annotated method, or one direct call, sees it.
  *
  * @param scope the scope of the invocation, which a result that completes on another thread still belongs to
  * @param replaces whether a put is a change, as with {@code @CachePut}, and not the result of a miss
@@ -176,15 +176,19 @@ record GuardedCache(Cache target, @Nullable BranchScope scope, boolean replaces,
         }
         ScopeCallbacks callbacks = scope.extension(ScopeCallbacks.class).orElseThrow();
         Runnable release = pending.add(scope, getName(), key);
-        boolean added = callbacks.addEviction(() -> {
-            try {
-                eviction.run();
-            } finally {
+        boolean added = false;
+        try {
+            added = callbacks.addEviction(() -> {
+                try {
+                    eviction.run();
+                } finally {
+                    release.run();
+                }
+            });
+        } finally {
+            if (!added) {
                 release.run();
             }
-        });
-        if (!added) {
-            release.run();
         }
     }
 }

@@ -1,12 +1,15 @@
 package dev.concordat.participant.internal.feature.listeners;
 
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CallbackThreads;
 import dev.concordat.participant.internal.transaction.context.PendingCallbacks;
 import dev.concordat.participant.internal.transaction.context.ScopeCallbacks;
+import dev.concordat.participant.spi.OutcomeListener;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.ListenerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,10 +29,9 @@ import org.springframework.context.SmartLifecycle;
  * Keeps the callbacks of ended scopes until their outcome is known and this service's databases show it. All scopes of one
  * transaction then run together, which keeps the order of their events. Callbacks run at most once. Thread-safe.
  */
-public final class AwaitedOutcomes implements SmartLifecycle {
+public final class AwaitedOutcomes implements SmartLifecycle, OutcomeListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(AwaitedOutcomes.class);
-    private static final int MAX_TRANSACTIONS = 10_000;
     private static final Duration ROUND = Duration.ofMillis(20);
 
     /** How long the services that a callee has called may need to commit. Only the initiator can wait for that. */
@@ -41,31 +43,34 @@ public final class AwaitedOutcomes implements SmartLifecycle {
     private final Consumer<List<AwaitedScope>> inquiries;
     private final Predicate<TransactionId> isPreparedLocally;
     private final CallbackThreads threads;
-    private final Limits limits;
+    private final Consumer<List<AwaitedScope>> reports;
+    private final Duration retention;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concordat-outcomes"));
     private final Map<TransactionId, List<AwaitedScope>> waiting = new LinkedHashMap<>();
     private boolean scheduled;
+    private boolean checkRequested;
     private volatile boolean running;
-
-    /** How long callbacks wait for their outcome, and how long a shutdown waits for it. */
-    public record Limits(Duration retention, Duration shutdown) {}
 
     /**
      * Creates an instance whose thread exists only while scopes wait.
      *
      * @param inquiries records the decisions of the scopes that the coordinators can resolve
      * @param isPreparedLocally whether a branch that this instance has prepared is still unfinished
+     * @param reports receives the scopes whose initiators need not wait any longer
+     * @param retention how long after their deadline callbacks wait for an outcome that the coordinators do not have
      */
     public AwaitedOutcomes(
             Consumer<List<AwaitedScope>> inquiries,
             Predicate<TransactionId> isPreparedLocally,
             CallbackThreads threads,
-            Limits limits) {
+            Consumer<List<AwaitedScope>> reports,
+            Duration retention) {
         this.inquiries = inquiries;
         this.isPreparedLocally = isPreparedLocally;
         this.threads = threads;
-        this.limits = limits;
+        this.reports = reports;
+        this.retention = retention;
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
     }
@@ -82,21 +87,21 @@ public final class AwaitedOutcomes implements SmartLifecycle {
     }
 
     /** Waits for the outcome of {@code branch}; without one, for the decision that the scope records itself. */
-    void await(BranchScope scope, ScopeCallbacks callbacks, AwaitedScope.@Nullable Branch branch) {
-        AwaitedScope awaited = new AwaitedScope(scope, callbacks, branch);
-        if (!add(awaited)) {
-            drop(List.of(awaited), "too many transactions are waiting");
-        }
+    synchronized void await(BranchScope scope, ScopeCallbacks callbacks, AwaitedScope.@Nullable Branch branch) {
+        waiting.computeIfAbsent(scope.transaction(), id -> new ArrayList<>())
+                .add(new AwaitedScope(scope, callbacks, branch));
+        scheduleRound();
     }
 
-    private synchronized boolean add(AwaitedScope awaited) {
-        if (waiting.size() >= MAX_TRANSACTIONS) {
-            return false;
-        }
-        waiting.computeIfAbsent(awaited.scope().transaction(), id -> new ArrayList<>())
-                .add(awaited);
-        scheduleRound();
-        return true;
+    /** Returns the number of transactions whose callbacks wait for their outcome. */
+    public synchronized int size() {
+        return waiting.size();
+    }
+
+    /** Whether an earlier call that may still commit has a marker, through which the initiator waits for this instance. */
+    synchronized boolean hasMarker(TransactionId transaction) {
+        return waiting.getOrDefault(transaction, List.of()).stream()
+                .anyMatch(awaited -> awaited.needsInquiry() && awaited.marker().isPresent());
     }
 
     /** Returns the marker of an earlier call in this held branch. Receipts let its calls commit only together. */
@@ -125,19 +130,40 @@ public final class AwaitedOutcomes implements SmartLifecycle {
         }
     }
 
+    /** Checks the transaction's scopes immediately, because their initiator waits for them. */
+    @Override
+    public synchronized void onOutcome(BranchKey branch, boolean committed) {
+        List<AwaitedScope> scopes = waiting.get(branch.transaction());
+        if (scopes == null) {
+            return;
+        }
+        scopes.forEach(AwaitedScope::requestCheck);
+        if (!checkRequested) {
+            checkRequested = true;
+            timer.execute(this::check);
+        }
+    }
+
     private void runRound() {
+        try {
+            check();
+        } finally {
+            endRound();
+        }
+    }
+
+    private void check() {
         try {
             List<List<AwaitedScope>> due = due();
             inquiries.accept(due.stream().flatMap(List::stream).toList());
             due.forEach(this::advance);
         } catch (RuntimeException e) {
             LOG.warn("Could not determine the outcomes that listeners wait for, retrying", e);
-        } finally {
-            endRound();
         }
     }
 
     private synchronized List<List<AwaitedScope>> due() {
+        checkRequested = false;
         return waiting.values().stream()
                 .filter(scopes -> scopes.get(scopes.size() - 1).tryCheck())
                 .map(List::copyOf)
@@ -152,11 +178,27 @@ public final class AwaitedOutcomes implements SmartLifecycle {
 
     private void advance(List<AwaitedScope> scopes) {
         if (isFinished(scopes)) {
-            if (remove(scopes) && !threads.trySubmit(() -> run(scopes))) {
-                drop(scopes, "too many are waiting for a thread. Raise concordat.callbacks.threads");
-            }
-        } else if (scopes.get(0).age().compareTo(limits.retention()) > 0 && remove(scopes)) {
-            drop(scopes, "their outcome did not arrive within concordat.callbacks.kept");
+            submit(scopes);
+        } else if (scopes.stream().anyMatch(awaited -> awaited.isLost(retention)) && remove(scopes)) {
+            drop(scopes, "their outcome did not arrive within concordat.callbacks.kept after the deadline");
+        }
+    }
+
+    /** Holds the lock, so that a shutdown finds the scopes either here or in the pool. */
+    private synchronized void submit(List<AwaitedScope> scopes) {
+        if (!remove(scopes)) {
+            return;
+        }
+        // Behind hanging listeners, every initiator would wait in vain.
+        if (threads.isBlockedFor(ListenerReport.LONGEST_WAIT)) {
+            reports.accept(scopes);
+        }
+        boolean submitted = threads.trySubmit(() -> {
+            run(scopes);
+            reports.accept(scopes);
+        });
+        if (!submitted) {
+            drop(scopes, "this instance has stopped");
         }
     }
 
@@ -204,21 +246,34 @@ public final class AwaitedOutcomes implements SmartLifecycle {
 
     @Override
     public void start() {
+        threads.cancelShutdown();
         running = true;
     }
 
-    /** Waits briefly, because the outcomes of the last calls are about to arrive. */
-    @Override
-    public synchronized void stop() {
-        running = false;
-        long deadline = System.nanoTime() + limits.shutdown().toNanos();
+    /** Waits until the outcomes have arrived and their callbacks have run, within the time of the shutdown. */
+    void drain() {
         try {
-            while (!waiting.isEmpty() && deadline - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-            }
+            awaitOutcomes(threads.beginShutdown());
+            threads.drain();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private synchronized void awaitOutcomes(long deadline) throws InterruptedException {
+        while (!waiting.isEmpty() && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        drain();
+        dropAll();
+    }
+
+    private synchronized void dropAll() {
         waiting.values().forEach(scopes -> drop(scopes, "this instance is stopping"));
         waiting.clear();
     }

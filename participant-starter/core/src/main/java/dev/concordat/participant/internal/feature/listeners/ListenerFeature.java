@@ -20,6 +20,7 @@ import dev.concordat.participant.internal.transaction.initiator.CompletionPlan;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.internal.OutcomeMarker;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,14 @@ public final class ListenerFeature implements TransactionFeature {
     private final AwaitedOutcomes outcomes;
     private final RegisteredThreadLocals threadLocals;
     private final Clusters clusters;
+    private final CallbackAdmission admission;
 
-    public ListenerFeature(AwaitedOutcomes outcomes, RegisteredThreadLocals threadLocals, Clusters clusters) {
+    public ListenerFeature(
+            AwaitedOutcomes outcomes,
+            RegisteredThreadLocals threadLocals,
+            Clusters clusters,
+            CallbackAdmission admission) {
+        this.admission = admission;
         this.clusters = clusters;
         this.outcomes = outcomes;
         this.threadLocals = threadLocals;
@@ -53,7 +60,7 @@ public final class ListenerFeature implements TransactionFeature {
         if (!scope.rules().listenersFollowOutcome()) {
             return next.proceed(scope, work);
         }
-        ScopeCallbacks callbacks = new ScopeCallbacks(scope, threadLocals);
+        ScopeCallbacks callbacks = createCallbacks(scope);
         scope.extend(callbacks);
         scope.extend(new InitiatorEnd(scope, callbacks, clusters));
         try {
@@ -68,6 +75,10 @@ public final class ListenerFeature implements TransactionFeature {
                 afterInitiator(scope, callbacks);
             }
         }
+    }
+
+    private ScopeCallbacks createCallbacks(BranchScope scope) {
+        return new ScopeCallbacks(scope, threadLocals, () -> admission.requireRoom(scope));
     }
 
     private void afterInitiator(BranchScope scope, ScopeCallbacks callbacks) {
@@ -89,7 +100,7 @@ public final class ListenerFeature implements TransactionFeature {
     @Override
     public void receive(TransactionHeader header, BranchScope scope) {
         if (scope.rules().listenersFollowOutcome()) {
-            ScopeCallbacks callbacks = new ScopeCallbacks(scope, threadLocals);
+            ScopeCallbacks callbacks = createCallbacks(scope);
             scope.extend(callbacks);
             scope.extend(new CallEnd(scope, callbacks));
         }
@@ -163,7 +174,11 @@ public final class ListenerFeature implements TransactionFeature {
                     : outcomes.findMarker(scope.transaction(), held);
             String tag = OutcomeMarker.tag(ThreadLocalRandom.current().nextLong());
             try {
-                branch = new AwaitedScope.Branch(existing.orElseGet(() -> local.addMarker(tag)), held);
+                // The initiator waits for an instance's listeners through a marker, so one call needs it in any case.
+                BranchId marker =
+                        existing.isPresent() && outcomes.hasMarker(scope.transaction()) ? null : local.addMarker(tag);
+                branch =
+                        new AwaitedScope.Branch(existing.orElseGet(() -> Objects.requireNonNull(marker)), held, marker);
             } catch (IllegalStateException refused) {
                 scope.branches()
                         .setRollbackOnly(

@@ -62,10 +62,13 @@ public final class OutcomeInquiries implements Consumer<List<AwaitedScope>> {
         warned = false;
         for (BranchOutcome reported : response.get().outcomes()) {
             Outcome outcome = Outcome.fromWire(reported.outcome());
+            List<AwaitedScope> sharing =
+                    byBranch.getOrDefault(List.of(reported.transaction(), reported.branch()), List.of());
             // A transaction that the cluster has forgotten may have committed.
-            if (outcome != Outcome.PENDING && reported.forgottenBy() == null) {
-                byBranch.getOrDefault(List.of(reported.transaction(), reported.branch()), List.of())
-                        .forEach(awaited -> awaited.scope().completion().recordDecision(outcome == Outcome.COMMIT));
+            if (outcome == Outcome.PENDING || reported.forgottenBy() != null) {
+                sharing.forEach(AwaitedScope::recordNoOutcome);
+            } else {
+                sharing.forEach(awaited -> awaited.scope().completion().recordDecision(outcome == Outcome.COMMIT));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.properties;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -8,13 +9,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Execution of the application's listeners and callbacks after the outcome of a global transaction.
  *
  * @param threads Threads that run after-commit listeners.
- * @param queue Maximum branches whose listeners wait for a thread. Further listeners are dropped with a warning.
- * @param kept Maximum time that after-commit listeners wait for their branch's outcome.
- * @param shutdownPatience Maximum time that a shutdown waits for running listeners.
+ * @param queue Number of transactions whose listeners wait for a thread at which work with further listeners is
+ *     refused as overload.
+ * @param kept Time after a transaction's deadline at which listeners are dropped if the coordinators do not know its outcome.
+ * @param shutdownPatience Maximum time that a shutdown waits for listeners. Defaults to
+ *     spring.lifecycle.timeout-per-shutdown-phase, or to 5s if server.shutdown is immediate.
  */
 @ConfigurationProperties("concordat.callbacks")
 public record CallbackProperties(
         @DefaultValue("4") int threads,
         @DefaultValue("1000") int queue,
         @DefaultValue("1h") Duration kept,
-        @DefaultValue("5s") Duration shutdownPatience) {}
+        @Nullable Duration shutdownPatience) {}

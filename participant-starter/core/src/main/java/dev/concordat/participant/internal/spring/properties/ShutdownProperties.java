@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Reads how long a graceful shutdown waits for conversations. */
+/** Reads how long a graceful shutdown waits for conversations and listeners. */
 public final class ShutdownProperties {
 
     private static final Duration BOOT_DEFAULT = Duration.ofSeconds(30);
@@ -14,15 +14,21 @@ public final class ShutdownProperties {
 
     /** Returns how long Spring Boot waits for requests, if conversations get that time too. */
     public static Optional<Duration> requestTimeout(Environment environment) {
+        return Binder.get(environment)
+                        .bind("concordat.participant.drain", Duration.class)
+                        .isBound()
+                ? Optional.empty()
+                : gracefulTimeout(environment);
+    }
+
+    /** Returns how long Spring Boot waits for requests; empty if the shutdown is immediate. */
+    public static Optional<Duration> gracefulTimeout(Environment environment) {
         Binder binder = Binder.get(environment);
-        boolean applies =
-                !binder.bind("concordat.participant.drain", Duration.class).isBound()
-                        && !"immediate"
-                                .equalsIgnoreCase(binder.bind("server.shutdown", String.class)
-                                        .orElse(null));
-        return applies
-                ? Optional.of(binder.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-                        .orElseGet(() -> BOOT_DEFAULT))
-                : Optional.empty();
+        return "immediate"
+                        .equalsIgnoreCase(
+                                binder.bind("server.shutdown", String.class).orElse(null))
+                ? Optional.empty()
+                : Optional.of(binder.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+                        .orElseGet(() -> BOOT_DEFAULT));
     }
 }

@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,16 +14,21 @@ import org.springframework.transaction.support.TransactionSynchronization;
 /**
  * Defers after-completion callbacks until the outcome of their branch arrives, and then runs them on a separate thread
  * pool. They are kept in the memory of the instance that prepared the branch, and run at most once. They are lost if
- * that instance stops first, if a capacity limit is reached, or if the outcome arrives too late. Thread-safe.
+ * that instance stops first, or if no outcome has arrived long after the transaction's deadline. Thread-safe.
  */
 public final class DeferredCallbacks {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeferredCallbacks.class);
-    private static final int MAX_BRANCHES = 10_000;
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
     private final CallbackThreads threads;
     private final RegisteredThreadLocals threadLocals;
-    private final ExpiringCache<BranchKey, List<DeferredCallback>> waiting;
+    private final Duration retention;
+    private final LongSupplier nanos;
+    private final Map<BranchKey, Waiting> waiting = new HashMap<>();
+    private long lastSweep;
+
+    private record Waiting(List<DeferredCallback> callbacks, long expiresAt) {}
 
     /** Creates an instance whose callbacks get no thread locals. */
     public DeferredCallbacks(CallbackThreads threads, Duration retention, LongSupplier nanos) {
@@ -33,13 +38,20 @@ public final class DeferredCallbacks {
     /**
      * Creates an instance that runs the callbacks on {@code threads}, with the thread locals of their local commit.
      *
-     * @param retention how long to wait for the outcome of a branch, measured with {@code nanos}
+     * @param retention how long to wait for the outcome of a branch after its deadline, measured with {@code nanos}
      */
     public DeferredCallbacks(
             CallbackThreads threads, RegisteredThreadLocals threadLocals, Duration retention, LongSupplier nanos) {
         this.threads = threads;
         this.threadLocals = threadLocals;
-        this.waiting = new ExpiringCache<>(MAX_BRANCHES, retention, nanos);
+        this.retention = retention;
+        this.nanos = nanos;
+        this.lastSweep = nanos.getAsLong();
+    }
+
+    /** Whether this thread's local transaction has callbacks that depend on the outcome and are not deferred yet. */
+    public static boolean hasCandidates() {
+        return !DeferredSynchronization.candidates().isEmpty();
     }
 
     /**
@@ -73,56 +85,69 @@ public final class DeferredCallbacks {
                 }));
     }
 
-    private void put(BranchKey key, List<DeferredCallback> callbacks) {
-        waiting.put(key, List.copyOf(callbacks));
-        long evicted = waiting.drainEvictionCount();
-        if (evicted > 0) {
+    private synchronized void put(BranchKey key, List<DeferredCallback> callbacks) {
+        dropExpired();
+        Duration timeLeft = BranchScope.current().map(BranchScope::timeLeft).orElse(Duration.ZERO);
+        waiting.put(
+                key,
+                new Waiting(
+                        callbacks, nanos.getAsLong() + timeLeft.plus(retention).toNanos()));
+    }
+
+    private void dropExpired() {
+        long now = nanos.getAsLong();
+        if (now - lastSweep < SWEEP_INTERVAL.toNanos()) {
+            return;
+        }
+        lastSweep = now;
+        int before = waiting.size();
+        if (waiting.values().removeIf(branch -> now - branch.expiresAt() >= 0)) {
             LOG.warn(
                     "Dropped after-completion callbacks, because their outcome did not reach this instance"
-                            + " within concordat.callbacks.kept or too many branches are waiting, branches={}",
-                    evicted);
+                            + " within concordat.callbacks.kept after the deadline, branches={}",
+                    before - waiting.size());
         }
     }
 
     /** Removes a deferred callback; returns false if it is no longer waiting. */
     private synchronized boolean release(BranchKey key, TransactionSynchronization callback) {
-        Optional<List<DeferredCallback>> found = waiting.remove(key);
-        if (found.isEmpty()) {
+        Waiting found = waiting.remove(key);
+        if (found == null) {
             return false;
         }
-        List<DeferredCallback> remaining = new ArrayList<>(found.get());
+        List<DeferredCallback> remaining = new ArrayList<>(found.callbacks());
         boolean removed = remaining.removeIf(deferred -> deferred.delegate().equals(callback));
         if (!remaining.isEmpty()) {
-            waiting.put(key, remaining);
+            waiting.put(key, new Waiting(remaining, found.expiresAt()));
         }
         return removed;
     }
 
+    /** Returns the number of branches whose callbacks are waiting. */
+    public synchronized int pendingCount() {
+        dropExpired();
+        return waiting.size();
+    }
+
     /** Returns whether any callbacks may be waiting. This check is cheap. */
     public boolean mayHavePending() {
-        return waiting.size() > 0;
+        return pendingCount() > 0;
     }
 
     /** Returns whether callbacks are waiting for the outcome of this branch. */
-    public boolean hasPending(BranchKey key) {
-        return waiting.get(key).isPresent();
+    public synchronized boolean hasPending(BranchKey key) {
+        dropExpired();
+        return waiting.containsKey(key);
     }
 
-    /**
-     * Submits the callbacks of a branch to the thread pool, once. Waits neither for the callbacks nor for space in the
-     * queue.
-     */
+    /** Submits the callbacks of a branch to the thread pool, once. Does not wait for them. */
     public void fire(BranchKey key, boolean committed) {
-        Optional<List<DeferredCallback>> callbacks;
+        Waiting found;
         synchronized (this) {
-            callbacks = waiting.remove(key);
+            found = waiting.remove(key);
         }
-        if (callbacks.isPresent() && !threads.trySubmit(() -> run(callbacks.get(), committed))) {
-            LOG.warn(
-                    "Dropped after-completion callbacks, because too many are waiting for a thread. Raise"
-                            + " concordat.callbacks.threads or make the callbacks faster, branch={}, callbacks={}",
-                    key,
-                    callbacks.get().size());
+        if (found != null && !threads.trySubmit(() -> run(found.callbacks(), committed))) {
+            LOG.warn("Dropped after-completion callbacks, because this instance has stopped, branch={}", key);
         }
     }
 

@@ -25,6 +25,7 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     private final BranchScope scope;
     private final RegisteredThreadLocals threadLocals;
+    private final Runnable admission;
     private final Deque<Runnable> beforeCommit = new ArrayDeque<>();
     private final List<Entry> entries = new ArrayList<>();
     private final List<DeferredCallback> evictions = new ArrayList<>();
@@ -56,7 +57,9 @@ public final class ScopeCallbacks implements ScopeExtension {
         }
     }
 
-    public ScopeCallbacks(BranchScope scope, RegisteredThreadLocals threadLocals) {
+    /** Creates the callbacks of a scope. {@code admission} throws if this instance has no room for another one. */
+    public ScopeCallbacks(BranchScope scope, RegisteredThreadLocals threadLocals, Runnable admission) {
+        this.admission = admission;
         this.scope = scope;
         this.threadLocals = threadLocals;
     }
@@ -79,12 +82,23 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     /** Adds a callback. It counts as rolled back if the thread's local transaction, or the scope itself, does not commit. */
     public void add(TransactionSynchronization callback) {
+        admit();
         Entry entry = addEntry(callback);
         if (isInLocalTransaction()) {
             TransactionSynchronizationManager.registerSynchronization(replacementOf(entry));
         } else {
             entry.kept = true;
         }
+    }
+
+    private void admit() {
+        if (isOpen()) {
+            admission.run();
+        }
+    }
+
+    private synchronized boolean isOpen() {
+        return !closed;
     }
 
     /** Passes the synchronizations of a committing local transaction that need the outcome to the {@link #current} scope. */
@@ -167,6 +181,7 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     /** Adds work that runs after any outcome, even one that stays unknown. Returns false if the scope has ended. */
     public boolean addEviction(Runnable eviction) {
+        admit();
         TransactionSynchronization callback = new TransactionSynchronization() {
             @Override
             public void afterCompletion(int status) {

@@ -269,12 +269,15 @@ public final class Initiator {
                 aborts.add(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
             }
         }
-        if (reply instanceof CommitReply.Committed committed && !committed.completed()) {
+        if (reply instanceof CommitReply.Committed committed) {
             // The request may already have spent part of its time waiting for the branches.
             long deadline = System.nanoTime()
                     + maxWait.toNanos()
                     - Math.min(System.nanoTime() - startNanos, AwaitHeader.LONGEST.toNanos());
-            awaitCompletion(scope, branches, ownCommit, soleWriter, deadline, maxWait);
+            if (!committed.completed()) {
+                awaitCompletion(scope, branches, ownCommit, soleWriter, deadline, maxWait);
+            }
+            awaitListeners(scope, branches, deadline);
         }
         return reply;
     }
@@ -313,6 +316,16 @@ public final class Initiator {
         } catch (RuntimeException e) {
             // The transaction is committed, so the caller must not see a failure.
             LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);
+        }
+    }
+
+    private void awaitListeners(BranchScope scope, List<BranchRequest> branches, long deadline) {
+        try {
+            coordinators(scope)
+                    .listeners()
+                    .await(scope.transaction(), branches, Duration.ofNanos(deadline - System.nanoTime()));
+        } catch (RuntimeException e) {
+            LOG.warn("Could not wait for the listeners of called services, transaction={}", scope.transaction(), e);
         }
     }
 

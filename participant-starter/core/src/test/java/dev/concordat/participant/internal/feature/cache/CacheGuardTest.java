@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -14,13 +15,16 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
@@ -29,14 +33,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
@@ -70,8 +78,13 @@ class CacheGuardTest {
         }
 
         @Bean(name = CacheGuard.BEAN_NAME, autowireCandidate = false)
-        CacheGuard guard(ListableBeanFactory beans) {
-            return new CacheGuard(beans);
+        CacheGuard guard(ListableBeanFactory beans, CacheBeans caches) {
+            return new CacheGuard(beans, caches);
+        }
+
+        @Bean
+        static CacheBeans caches(ConfigurableListableBeanFactory beans) {
+            return new CacheBeans(beans);
         }
     }
 
@@ -148,7 +161,7 @@ class CacheGuardTest {
                 rules,
                 OwningCluster.STANDARD);
         if (rules.evictsCachesAfterOutcome()) {
-            scope.extend(new ScopeCallbacks(scope, RegisteredThreadLocals.NONE));
+            scope.extend(new ScopeCallbacks(scope, RegisteredThreadLocals.NONE, () -> {}));
         }
         return scope;
     }
@@ -275,6 +288,93 @@ class CacheGuardTest {
         assertThat(context.getBean(CacheGuard.BEAN_NAME, CacheGuard.class).applies())
                 .isFalse();
         assertThat(values.plain(List.of(KEY), () -> "new")).isEqualTo("new");
+    }
+
+    private static void finish(BranchScope scope, boolean committed) {
+        ScopeCallbacks callbacks = scope.extension(ScopeCallbacks.class).orElseThrow();
+        callbacks.close();
+        scope.completion().recordDecision(committed);
+        ScopeCallbacks.run(committed ? List.of(callbacks) : List.of(), committed ? List.of() : List.of(callbacks));
+    }
+
+    static Stream<Consumer<Cache>> directEvictions() {
+        return Stream.of(
+                cache -> cache.evict(KEY), cache -> cache.evictIfPresent(KEY), Cache::clear, Cache::invalidate);
+    }
+
+    @ParameterizedTest
+    @MethodSource("directEvictions")
+    void directEvictionIsRepeatedAfterTheOutcome(Consumer<Cache> eviction) {
+        BranchScope scope = scope(TestRules.CONVERSATION);
+        runIn(scope, () -> eviction.accept(cache));
+        cache.put(KEY, "old");
+        runIn(scope, () -> assertThat(cache.get(KEY)).isNull());
+
+        finish(scope, true);
+
+        assertThat(cache.get(KEY)).isNull();
+        assertThat(cache.get(KEY, () -> "new")).isEqualTo("new");
+        assertThat(cache.get(KEY, String.class)).isEqualTo("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void directPutOfAnUndecidedValueStaysOnlyAfterACommit(boolean committed) {
+        BranchScope scope = scope(TestRules.CONVERSATION);
+        runIn(scope, () -> {
+            cache.put("earlier", "committed");
+            cache.put(KEY, callAHolder(scope));
+            assertThat(cache.get(KEY, String.class)).isEqualTo("undecided");
+            assertThat(cache.putIfAbsent("claim", "undecided")).isNull();
+            assertThat(cache.putIfAbsent("earlier", "undecided")).isNotNull();
+        });
+
+        finish(scope, committed);
+
+        assertThat(cache.get(KEY, String.class)).isEqualTo(committed ? "undecided" : null);
+        assertThat(cache.get("claim", String.class)).isEqualTo(committed ? "undecided" : null);
+        assertThat(cache.get("earlier", String.class)).isEqualTo("committed");
+    }
+
+    @Test
+    void directEvictionInASagaNeedsTheLocalTransactionThatWrites() {
+        BranchScope scope = scope(TestRules.SAGA);
+        runIn(scope, () -> cache.evict(KEY));
+        scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
+
+        assertThatThrownBy(() -> runIn(scope, () -> cache.evict(KEY))).hasMessageContaining("@Transactional");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void managerAndCacheKeepTheirClassesAndFinalGetters(boolean async) {
+        CaffeineCacheManager target = new CaffeineCacheManager();
+        target.setAsyncCacheMode(async);
+        CaffeineCache original = (CaffeineCache) Objects.requireNonNull(target.getCache("notes"));
+        CaffeineCacheManager manager = (CaffeineCacheManager)
+                context.getBean(CacheBeans.class).postProcessAfterInitialization(target, "other");
+        CaffeineCache proxy = (CaffeineCache) Objects.requireNonNull(manager.getCache("notes"));
+
+        assertThat(proxy).isNotSameAs(original).isSameAs(manager.getCache("notes"));
+        assertThat(proxy.getName()).isEqualTo("notes");
+        assertThat(proxy.isAllowNullValues()).isTrue();
+        assertThat(proxy.getNativeCache()).isSameAs(original.getNativeCache());
+        proxy.put(KEY, "value");
+        assertThat(original.get(KEY, String.class)).isEqualTo("value");
+    }
+
+    @Test
+    void managerMayReturnAnotherCacheForTheSameName() {
+        ConcurrentMapCacheManager tenants = new ConcurrentMapCacheManager();
+        CacheManager manager = (CacheManager) context.getBean(CacheBeans.class)
+                .postProcessAfterInitialization(new TransactionAwareCacheManagerProxy(tenants), "other");
+        Cache first = Objects.requireNonNull(manager.getCache("notes"));
+        first.put(KEY, "value");
+        assertThat(manager.getCache("notes")).isSameAs(first);
+
+        tenants.removeCache("notes");
+
+        assertThat(Objects.requireNonNull(manager.getCache("notes")).get(KEY)).isNull();
     }
 
     @Test

@@ -47,15 +47,17 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void rejectsWorkWhenTheQueueIsFull() {
+    void reportsAFullQueueAndStillRunsAllWork() {
         assertThat(threads.trySubmit(this::block)).isTrue();
         await().until(() -> begun.get() == 1);
+        assertThat(threads.isFull()).isFalse();
+        assertThat(threads.trySubmit(this::block)).isTrue();
+        assertThat(threads.isFull()).isTrue();
+
         assertThat(threads.trySubmit(this::block)).isTrue();
 
-        assertThat(threads.trySubmit(this::block)).isFalse();
-
         gate.countDown();
-        await().until(() -> ended.get() == 2);
+        await().until(() -> ended.get() == 3 && !threads.isFull());
     }
 
     @Test

@@ -99,7 +99,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void callbacksOfTenThousandBranchesWait() {
+    void noWaitingCallbackIsDroppedForLackOfRoom() {
         List<BranchKey> keys = IntStream.rangeClosed(0, 10_000)
                 .mapToObj(number -> key("1." + number))
                 .toList();
@@ -116,7 +116,7 @@ class DeferredCallbacksTest {
                             }));
         }
 
-        assertThat(keys.stream().filter(callbacks::hasPending).count()).isEqualTo(10_000);
+        assertThat(keys).allMatch(callbacks::hasPending);
         assertThat(received).isEmpty();
     }
 
@@ -361,7 +361,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void slowCallbackDelaysNoCallerAndOverflowIsDropped() throws InterruptedException {
+    void slowCallbackDelaysNoCallerAndNoneIsDropped() throws InterruptedException {
         CountDownLatch slow = new CountDownLatch(1);
         CountDownLatch begun = new CountDownLatch(1);
         inTransaction(() -> register(new TransactionSynchronization() {
@@ -385,7 +385,8 @@ class DeferredCallbacksTest {
         }
         slow.countDown();
 
-        awaitReceived("sent by concordat-after-outcome-1");
+        String sent = "sent by concordat-after-outcome-1";
+        awaitReceived(sent, sent, sent);
     }
 
     @Test
@@ -393,9 +394,9 @@ class DeferredCallbacksTest {
         inTransaction(() -> register(new AfterCommitCallback()));
         now.addAndGet(Duration.ofHours(1).toNanos());
 
-        callbacks.fire(KEY, true);
         local.next = key("2");
         inTransaction(() -> register(new StatusCallback()));
+        callbacks.fire(KEY, true);
         callbacks.fire(key("2"), true);
 
         awaitReceived("after completion " + TransactionSynchronization.STATUS_COMMITTED);

@@ -13,14 +13,6 @@ class ExpiringCacheIdleTest {
     private final ExpiringCache<String, Integer> cache = new ExpiringCache<>(3, Duration.ofNanos(10), () -> now);
 
     @Test
-    void expiredEntryIsCountedAsForgotten() {
-        cache.put("a", 1);
-        now += 10;
-
-        assertThat(cache.drainEvictionCount()).isOne();
-    }
-
-    @Test
     void expiredEntryIsNotFoundByAPredicate() {
         cache.put("a", 1);
         assertThat(cache.anyKeyMatches("a"::equals)).isTrue();

@@ -141,7 +141,7 @@ class WaitingCallbacksTest {
     }
 
     @Test
-    void callbackWithoutAThreadIsDroppedWithAWarning() throws Exception {
+    void callbacksBeyondTheQueueRunOnceAThreadIsFree() throws Exception {
         CountDownLatch running = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
         callbacks.fire(KEY, true);
@@ -162,15 +162,11 @@ class WaitingCallbacksTest {
         }
 
         callbacks.fire(key("1"), true);
-        assertThat(log.list).isEmpty();
         callbacks.fire(key("2"), true);
-
-        assertThat(log.list)
-                .singleElement()
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .asString()
-                .contains("too many are waiting for a thread")
-                .endsWith("callbacks=1");
         gate.countDown();
+        threads.drain();
+
+        assertThat(received).containsExactly("last", "last 0", "last", "last 0");
+        assertThat(log.list).isEmpty();
     }
 }

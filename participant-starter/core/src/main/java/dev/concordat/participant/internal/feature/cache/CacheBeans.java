@@ -1,0 +1,125 @@
+package dev.concordat.participant.internal.feature.cache;
+
+import dev.concordat.participant.internal.support.TransparentProxy;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ConcurrentReferenceHashMap;
+import org.springframework.util.ReflectionUtils;
+
+/** Gives {@code Cache} beans, and the caches of {@code CacheManager} beans, the advice {@link DirectCacheCalls}. */
+public final class CacheBeans implements BeanPostProcessor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CacheBeans.class);
+    private static final String TRANSACTION_AWARE =
+            "org.springframework.cache.transaction.TransactionAwareCacheDecorator";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final PendingEvictions pending = new PendingEvictions();
+
+    public CacheBeans(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    PendingEvictions pending() {
+        return pending;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (!(bean instanceof CacheManager || bean instanceof Cache) || bean instanceof ScopedObject) {
+            return bean;
+        }
+        // The final methods of Spring's managers only return settings.
+        boolean extensible = CacheProxies.hasFinalMethodsOnlyIn(
+                bean.getClass(), bean instanceof Cache ? CacheProxies.SPRING_CACHES : "org.springframework.");
+        if (!extensible && !AopUtils.isJdkDynamicProxy(bean) && !isDeclaredAsInterface(name)) {
+            LOG.warn(
+                    "Direct changes of a cache are not repeated after a global commit, because its bean has a final class or"
+                            + " method. Declare the bean with the type CacheManager or Cache, bean={}",
+                    name);
+            return bean;
+        }
+        if (bean instanceof Cache cache) {
+            return advise(cache);
+        }
+        return extensible
+                ? TransparentProxy.ofClass(bean, new ManagerAdvice(), undeclared -> {})
+                : TransparentProxy.ofInterfaces(bean, new ManagerAdvice(), undeclared -> {});
+    }
+
+    /** A bean that is declared with its class may be injected by it. */
+    private boolean isDeclaredAsInterface(String name) {
+        return beans.containsBeanDefinition(name)
+                && beans.getMergedBeanDefinition(name)
+                        .getResolvableType()
+                        .toClass()
+                        .isInterface();
+    }
+
+    private Cache advise(Cache cache) {
+        return findAdvice(cache).isPresent() ? cache : CacheProxies.create(cache, new DirectCacheCalls(cache, pending));
+    }
+
+    /** Returns the cache behind one of these proxies, or else the argument. */
+    static Cache unwrap(Cache cache) {
+        return findAdvice(cache).map(DirectCacheCalls::target).orElse(cache);
+    }
+
+    private static Optional<DirectCacheCalls> findAdvice(Cache cache) {
+        return cache instanceof Advised advised
+                ? Stream.of(advised.getAdvisors())
+                        .map(Advisor::getAdvice)
+                        .filter(DirectCacheCalls.class::isInstance)
+                        .map(DirectCacheCalls.class::cast)
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private record Proxied(Cache target, Cache proxy) {}
+
+    private final class ManagerAdvice implements MethodInterceptor {
+
+        private final Map<String, Proxied> proxies = new ConcurrentReferenceHashMap<>();
+
+        @Override
+        public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+            Object result = call.proceed();
+            if (!(result instanceof Cache cache)
+                    || !call.getMethod().getName().equals("getCache")
+                    || call.getArguments().length != 1
+                    || !(call.getArguments()[0] instanceof String name)) {
+                return result;
+            }
+            Proxied known = proxies.get(name);
+            if (known == null || !undecorated(known.target()).equals(undecorated(cache))) {
+                known = new Proxied(cache, advise(cache));
+                proxies.put(name, known);
+            }
+            return call.getMethod().getReturnType().isInstance(known.proxy()) ? known.proxy() : cache;
+        }
+
+        /** {@code TransactionAwareCacheManagerProxy} creates a decorator for each call. Its library is optional. */
+        private static Object undecorated(Cache cache) {
+            return cache.getClass().getName().equals(TRANSACTION_AWARE)
+                    ? Objects.requireNonNull(ReflectionUtils.invokeMethod(
+                            ClassUtils.getMethod(cache.getClass(), "getTargetCache"), cache))
+                    : cache;
+        }
+    }
+}
