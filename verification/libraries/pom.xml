@@ -14,6 +14,7 @@
   <properties>
     <!-- The tests are not in the regular build. -->
     <maven.test.skip>${long.skip}</maven.test.skip>
+    <hibernate-search.version>8.2.2.Final</hibernate-search.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
   </properties>
 
@@ -90,6 +91,18 @@
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-envers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.search</groupId>
+      <artifactId>hibernate-search-mapper-orm-outbox-polling</artifactId>
+      <version>${hibernate-search.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.search</groupId>
+      <artifactId>hibernate-search-backend-lucene</artifactId>
+      <version>${hibernate-search.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -7,6 +7,8 @@ spring:
   application.name: shop
   main.banner-mode: "off"
   jpa.hibernate.ddl-auto: create-only
+  # JpaCommitHooksIT has persistence units of its own for it.
+  jpa.properties.hibernate.search.enabled: false
   modulith.events.jdbc.schema-initialization.enabled: true
   # The tests use only the repository of Spring Cloud Task.
   cloud.task.autoconfiguration.enabled: false

@@ -52,6 +52,7 @@ class ArchitectureTest {
             "IdempotencyKeyInUseException",
             "IdempotencyKeyReusedException",
             "InvalidIdempotencyKeyException",
+            "LastWriterWins",
             "ResultUnavailableException",
             "UnstorableResultException",
             "Prepare",

@@ -27,6 +27,13 @@ class MariaDbStatementsIT {
     }
 
     @Nested
+    class LostUpdatesCases extends LostUpdatesContract {
+        LostUpdatesCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class AfterRollbackCases extends AfterRollbackContract {
         AfterRollbackCases() {
             super(service);

@@ -34,6 +34,13 @@ class PostgresStatementsIT {
     }
 
     @Nested
+    class LostUpdatesCases extends LostUpdatesContract {
+        LostUpdatesCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class AfterRollbackCases extends AfterRollbackContract {
         AfterRollbackCases() {
             super(service);

@@ -286,6 +286,13 @@ final class StatementsService implements AutoCloseable {
         return context.getBean(type);
     }
 
+    /** Applies the post-processors of beans to the object. */
+    @SuppressWarnings("unchecked") // A proxy is a subclass.
+    <T> T initialize(T bean) {
+        return (T) context.getAutowireCapableBeanFactory()
+                .initializeBean(bean, bean.getClass().getName());
+    }
+
     DataSource dataSource(String bean) {
         return context.getBean(bean, DataSource.class);
     }

@@ -2,10 +2,12 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.contextpropagation.BranchScopeAccessor;
 import dev.concordat.participant.internal.adapter.contextpropagation.EnclosingTransactionsAccessor;
-import dev.concordat.participant.internal.adapter.hibernate.CachePostProcessor;
+import dev.concordat.participant.internal.adapter.hibernate.SessionFactoryPostProcessor;
 import dev.concordat.participant.internal.adapter.reactor.ContextlessPipelines;
 import dev.concordat.participant.internal.adapter.reactor.ReactorPropagation;
+import dev.concordat.participant.internal.spring.annotation.LastWriterWinsPostProcessor;
 import io.micrometer.context.ContextRegistry;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -13,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import reactor.core.publisher.Hooks;
 
 /**
@@ -29,8 +32,15 @@ class LibraryHooksAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        static CachePostProcessor concordatCachePostProcessor() {
-            return new CachePostProcessor();
+        static SessionFactoryPostProcessor concordatSessionFactoryPostProcessor() {
+            return new SessionFactoryPostProcessor();
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static LastWriterWinsPostProcessor concordatLastWriterWinsPostProcessor() {
+            return new LastWriterWinsPostProcessor();
         }
     }
 

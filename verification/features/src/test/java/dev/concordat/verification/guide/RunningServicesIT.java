@@ -121,9 +121,10 @@ class RunningServicesIT {
     }
 
     @Test
-    void plainReadLosesAnUpdateAlthoughTheFirstCallHasReturned() {
-        buyBeforeTheFirstBuyerCommits("/reservations/book").join();
+    void secondUpdateAfterAPlainReadIsRejected() {
+        CompletableFuture<Void> second = buyBeforeTheFirstBuyerCommits("/reservations/book");
 
+        assertThatThrownBy(second::join).hasCauseInstanceOf(HttpServerErrorException.class);
         assertThat(available(stock, "item")).isEqualTo(9);
     }
 
@@ -140,6 +141,21 @@ class RunningServicesIT {
 
         assertThatThrownBy(second::join).hasCauseInstanceOf(HttpServerErrorException.class);
         assertThat(available(stock, "versioned_item")).isEqualTo(9);
+    }
+
+    @Test
+    void onlyTheClockTimestampAdvancesBetweenLocalTransactions() {
+        assertThat(advances("now()")).isFalse();
+        assertThat(advances("clock_timestamp()")).isTrue();
+    }
+
+    private boolean advances(String time) {
+        TransactionTemplate local = orders.getBean(TransactionTemplate.class);
+        String query = "update purchase set status = 'PAID' where id = 1 returning " + time + "::text";
+        return orders.getBean(GlobalTransactionTemplate.class)
+                .execute(transaction -> !Objects.equals(
+                        local.execute(first -> jdbc(orders).queryForObject(query, String.class)),
+                        local.execute(second -> jdbc(orders).queryForObject(query, String.class))));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static dev.concordat.verification.site.SharedServers.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
@@ -46,13 +47,16 @@ import org.mybatis.spring.mapper.MapperFactoryBean;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.JpaVendorAdapter;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.EclipseLinkJpaVendorAdapter;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests the caches and the lazy loading of MyBatis, EclipseLink and Hibernate in consistent reads. */
+/** Tests the caches and the lazy loading of MyBatis, EclipseLink and Hibernate in consistent reads, and EclipseLink's cache in branches. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class CachesIT {
@@ -269,6 +273,43 @@ class CachesIT {
                         .balance)
                 .isEqualTo(100);
         assertThat(find("isolated")).isEqualTo(7);
+    }
+
+    @Test
+    void eclipseLinkWithItsSharedCacheRejectsTheWriteOfABranch() {
+        assertThatThrownBy(() -> inGlobalTransaction(() -> withdraw("shared")))
+                .hasStackTraceContaining("@Cacheable(false)");
+        assertThat(find("shared")).isEqualTo(100);
+
+        withdraw("shared");
+        assertThat(find("shared")).as("after a local transaction").isEqualTo(99);
+        service.context()
+                .getBean("shared", EntityManagerFactory.class)
+                .getCache()
+                .evictAll();
+    }
+
+    @Test
+    void eclipseLinkWithoutItsSharedCacheWritesInABranch() {
+        inGlobalTransaction(() -> withdraw("isolated"));
+
+        assertThat(find("isolated")).isEqualTo(99);
+    }
+
+    private void inGlobalTransaction(Runnable work) {
+        service.context().getBean(GlobalTransactionTemplate.class).execute(transaction -> {
+            work.run();
+            return true;
+        });
+    }
+
+    private void withdraw(String unit) {
+        EntityManagerFactory factory = service.context().getBean(unit, EntityManagerFactory.class);
+        JpaTransactionManager manager = new JpaTransactionManager(factory);
+        service.context().getAutowireCapableBeanFactory().initializeBean(manager, "manager");
+        new TransactionTemplate(manager).executeWithoutResult(status -> {
+            SharedEntityManagerCreator.createSharedEntityManager(factory).find(Wallet.class, 1).balance--;
+        });
     }
 
     private long find(String unit) {

@@ -17,10 +17,12 @@ class StoreLibrariesIT extends ShopFixture {
 
     @Test
     void enversParticipates(@Autowired EntityManager entities) {
+        int revisions = column("select rev from revinfo").size();
+
         assertParticipates(
                 "select id from article_aud", inLocalTransaction(id -> entities.persist(new Article(id, 1))));
 
-        assertThat(column("select rev from revinfo")).hasSize(1);
+        assertThat(column("select rev from revinfo")).hasSize(revisions + 1);
     }
 
     @Test

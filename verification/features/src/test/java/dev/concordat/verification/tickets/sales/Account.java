@@ -7,7 +7,7 @@ import jakarta.persistence.Id;
 import org.hibernate.annotations.TenantId;
 import org.jspecify.annotations.Nullable;
 
-/** A balance of loyalty points. It has no version, so only a lock prevents a lost update. */
+/** A balance of loyalty points. It has no version, so its writers need a lock. */
 @Entity
 class Account {
 

@@ -25,9 +25,6 @@ import org.hibernate.event.spi.PostUpdateEvent;
 import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
-import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps the cache entries that a branch changes locked until its outcome. Hibernate also locks them until the local
@@ -94,14 +91,8 @@ public final class CacheListener
         onChange(event);
     }
 
-    /** Uses reflection, because the return type of the getter differs between Hibernate 6 and 7. */
-    private static @Nullable SharedSessionContractImplementor sessionOf(Object event) {
-        return (SharedSessionContractImplementor)
-                ReflectionUtils.invokeMethod(ClassUtils.getMethod(event.getClass(), "getSession"), event);
-    }
-
     private static void onChange(Object event, EntityPersister persister, Object id) {
-        SharedSessionContractImplementor session = CacheLocks.isInBranch() ? sessionOf(event) : null;
+        SharedSessionContractImplementor session = CacheLocks.isInBranch() ? EventSessions.of(event) : null;
         if (session == null) {
             return;
         }
@@ -118,7 +109,7 @@ public final class CacheListener
 
     private static void onChange(AbstractCollectionEvent event) {
         // The collection events of a stateless session have no session.
-        SharedSessionContractImplementor session = CacheLocks.isInBranch() ? sessionOf(event) : null;
+        SharedSessionContractImplementor session = CacheLocks.isInBranch() ? EventSessions.of(event) : null;
         Object id = event.getAffectedOwnerIdOrNull();
         if (session == null || id == null) {
             return;

@@ -1,4 +1,4 @@
-/** Adapts Hibernate's sessions, proxies, tenants and second-level cache to branches and consistent reads. */
+/** Adapts Hibernate's sessions, proxies, tenants, caches and commit hooks to branches and consistent reads, and detects lost updates. */
 @NullMarked
 package dev.concordat.participant.internal.adapter.hibernate;
 

@@ -160,6 +160,9 @@ final class StatementInterceptor {
         current.afterStatement();
         transaction.requireSameSession(current);
         unenlisted.warnIfAfterRollback(written, lastSql);
+        boolean onlyInserts =
+                written && lastSql != null && guard.rules().traits(lastSql).onlyInserts();
+        current.scope().statements().record(lastSql, written, onlyInserts);
         if (written) {
             current.openBranch().markWritten();
             LocalTransactions.innermost().ifPresent(LocalTransactions.LocalTransaction::markWritten);

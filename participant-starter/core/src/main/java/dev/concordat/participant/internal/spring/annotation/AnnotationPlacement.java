@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.LastWriterWins;
 import dev.concordat.participant.ToleratesRollback;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.tcc.TccBranch;
@@ -22,7 +23,7 @@ import org.springframework.util.ClassUtils;
 final class AnnotationPlacement {
 
     static final List<Class<? extends Annotation>> ANNOTATIONS =
-            List.of(GlobalTransactional.class, ToleratesRollback.class, TccBranch.class);
+            List.of(GlobalTransactional.class, ToleratesRollback.class, LastWriterWins.class, TccBranch.class);
     private static final List<String> CALLBACKS =
             List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
 

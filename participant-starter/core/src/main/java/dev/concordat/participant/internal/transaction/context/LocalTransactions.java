@@ -241,6 +241,11 @@ public final class LocalTransactions implements TransactionExecutionListener {
         return Optional.ofNullable(transactions.peekLast());
     }
 
+    /** Returns the current thread's active local transaction, if it is part of the thread's global transaction. */
+    public static Optional<LocalTransaction> currentBranch() {
+        return BranchScope.current().flatMap(scope -> innermost().filter(local -> local.isPartOf(scope)));
+    }
+
     /** Returns what happens to a write in the current thread's local transaction. */
     public static RequiresNew.Writes currentWrites() {
         return innermost()

@@ -78,7 +78,7 @@ class CacheLocksTest {
                         "com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider")
                 .setProperty("hibernate.javax.cache.missing_cache_strategy", "create")
                 .buildSessionFactory();
-        new CachePostProcessor().postProcessAfterInitialization(built, "sessionFactory");
+        new SessionFactoryPostProcessor().postProcessAfterInitialization(built, "sessionFactory");
         return built;
     }
 

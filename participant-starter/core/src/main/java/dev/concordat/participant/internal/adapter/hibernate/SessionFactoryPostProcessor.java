@@ -23,8 +23,9 @@ import org.springframework.core.io.ResourceLoader;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 
-/** Registers {@link CacheListener} once with each Hibernate session factory that is a bean. */
-public final class CachePostProcessor implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
+/** Registers the starter's listeners once with each Hibernate session factory that is a bean. */
+public final class SessionFactoryPostProcessor
+        implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
 
     private static final Set<String> SESSION_FACTORY_BEANS = Set.of(
             "org.springframework.orm.jpa.hibernate.LocalSessionFactoryBean",
@@ -85,6 +86,8 @@ public final class CachePostProcessor implements BeanPostProcessor, SmartInitial
                 SessionFactoryImplementor factory = hibernate.unwrap(SessionFactoryImplementor.class);
                 if (factory != null && registered.add(factory)) {
                     CacheListener.register(factory);
+                    LostUpdateGuard.register(factory);
+                    CommitHooks.register(factory);
                 }
             }
         };
