@@ -55,8 +55,8 @@ final class EagerCommitAppender extends GrpcLogAppender {
 
     /**
      * Lets a deposed leader continue without waiting for this appender's thread. Ratis would wait up to five seconds while
-     * it holds the server's lock, which blocks votes, the next leader's entries and the {@link Watchdog}. A late request is
-     * harmless: Ratis checks the term after it has read the entries, and the log is truncated only in a later term.
+     * it holds the server's lock, which blocks votes, the next leader's entries and the {@link Watchdog}. A request is sent
+     * only if it was complete before this call, and therefore before the next leader could change the log or its commit index.
      */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
@@ -163,6 +163,11 @@ final class EagerCommitAppender extends GrpcLogAppender {
         long committed = getRaftLog().getLastCommittedIndex();
         boolean conveysCommitIndex = !hasPendingDataRequests();
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || withholdsEntries);
+        if (stopped) {
+            // Ratis reads the commit index after its check of the term, so it may be the next leader's. The follower
+            // would commit this leader's entries up to that index, although the next leader has replaced them.
+            return null;
+        }
         if (request != null) {
             if (conveysCommitIndex || request.getEntriesCount() > 0) {
                 lastSentCommit = committed;

@@ -3,6 +3,11 @@ package dev.concordat.coordinator.log.raft;
 import static dev.concordat.coordinator.log.raft.InProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.LeaderControl;
+import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +55,33 @@ class SteppingDownTest {
             }
             await().atMost(TIMEOUT).until(() -> held.stream().noneMatch(Thread::isAlive));
             assertThat(cluster.halts).isEmpty();
+        }
+    }
+
+    /** The appender is stopped where Ratis checks the term and then reads the commit index. */
+    @Test
+    void appenderDropsTheRequestThatItWasBuildingWhenItStopped(@TempDir Path directory) throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            cluster.startAll();
+            RaftServer.Division leader = cluster.division(cluster.leader());
+            LogAppender running = LeaderControl.appenders(leader).getFirst();
+            LeaderState state = mock(LeaderState.class, delegatesTo(running.getLeaderState()));
+            LogAppender appender = new EagerCommitAppender(
+                    leader,
+                    state,
+                    running.getFollower(),
+                    new ForwardingTracker(System::nanoTime),
+                    CompletableFuture.completedFuture(null));
+            assertThat(appender.newAppendEntriesRequest(0, true)).isNotNull();
+
+            doAnswer(call -> {
+                        var unused = appender.stopAsync();
+                        return delegatesTo(running.getLeaderState()).answer(call);
+                    })
+                    .when(state)
+                    .newAppendEntriesRequestProto(any(), any(), any(), anyLong());
+
+            assertThat(appender.newAppendEntriesRequest(1, true)).isNull();
         }
     }
 
