@@ -36,7 +36,7 @@ public record RequestThreadLocals(RegisteredThreadLocals registered) implements 
 
     private static @Nullable RequestAttributes copyOf(ServletRequestAttributes original) {
         try {
-            return new ServletRequestAttributes(RequestCopy.of(original.getRequest()));
+            return new ServletRequestAttributes(RequestCopy.of(original));
         } catch (RuntimeException e) {
             LOG.debug("Could not copy a request for listeners, probably because it has ended", e);
             return null;

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.transaction.context.RegisteredThreadLocals;
 import dev.concordat.protocol.TransactionHeader;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpSession;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -62,6 +64,61 @@ class RequestThreadLocalsTest {
         assertThat(copy.getSession(false)).isNull();
         assertThat(copy.getParameterMap()).isEmpty();
         assertThat(copy.isAsyncStarted()).isFalse();
+    }
+
+    /** Publishes an event, runs the rest of the handler, and returns the request of a later listener. */
+    private HttpServletRequest copyAfter(Runnable restOfHandler) {
+        RequestContextHolder.setRequestAttributes(original);
+        RegisteredThreadLocals.Snapshot snapshot = new RequestThreadLocals(RegisteredThreadLocals.NONE).capture();
+        restOfHandler.run();
+        original.requestCompleted();
+        request.removeAllParameters();
+        RequestContextHolder.resetRequestAttributes();
+        snapshot.run(this::listen);
+        return seen.get(0).getRequest();
+    }
+
+    @Test
+    void copyHasTheParametersAndTheSession() {
+        request.addParameter("room", "7", "8");
+        MockHttpSession session = new MockHttpSession();
+        request.setSession(session);
+
+        HttpServletRequest copy = copyAfter(() -> {});
+
+        assertThat(copy.getParameter("room")).isEqualTo("7");
+        assertThat(copy.getParameterValues("room")).containsExactly("7", "8");
+        assertThat(copy.getParameter("floor")).isNull();
+        assertThat(copy.getSession()).isSameAs(session);
+        assertThat(copy.getProtocol()).isEqualTo("HTTP/1.1");
+    }
+
+    @Test
+    void formIsReadOnlyAfterTheHandlerHasReturned() {
+        request.setContentType("application/x-www-form-urlencoded");
+
+        assertThat(copyAfter(() -> request.addParameter("room", "7")).getParameter("room"))
+                .isEqualTo("7");
+    }
+
+    @Test
+    void requestWithoutASessionGetsAnEmptyOne() {
+        HttpServletRequest copy = copyAfter(() -> {});
+
+        assertThat(copy.getSession().getAttribute("cart")).isNull();
+        copy.getSession().setAttribute("cart", "full");
+
+        assertThat(copy.getSession(false).getAttribute("cart")).isEqualTo("full");
+        assertThat(request.getSession(false)).isNull();
+    }
+
+    @Test
+    void whatCannotBeCopiedFailsWithTheRemedy() {
+        request.setUserPrincipal(() -> "ann");
+        HttpServletRequest copy = copyAfter(() -> {});
+
+        assertThatThrownBy(copy::getInputStream).hasMessageContainingAll("getInputStream", "put it in the event");
+        assertThatThrownBy(() -> copy.isUserInRole("admin")).hasMessageContaining("isUserInRole");
     }
 
     @Test
