@@ -105,6 +105,8 @@ final class ForwardingClient {
         if (client == null || (tls != null && !client.sslContext().equals(tls.get()))) {
             HttpClient.Builder builder = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
+                    // The JVM's proxy is for outbound traffic, and its own errors would pass for the holder's response.
+                    .proxy(HttpClient.Builder.NO_PROXY)
                     .followRedirects(HttpClient.Redirect.NEVER)
                     .connectTimeout(CONNECT_TIMEOUT);
             if (tls != null) {

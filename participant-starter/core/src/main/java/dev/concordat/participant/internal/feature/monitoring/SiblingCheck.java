@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.coordinator.client.ParticipantDirector
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
@@ -102,7 +103,7 @@ public final class SiblingCheck {
 
     private static void connect(String text) throws IOException {
         URL url = URI.create(text).toURL();
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(
                     new InetSocketAddress(url.getHost(), url.getPort() < 0 ? url.getDefaultPort() : url.getPort()),
                     CONNECT_TIMEOUT_MILLIS);

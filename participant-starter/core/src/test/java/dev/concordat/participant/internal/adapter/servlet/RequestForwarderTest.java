@@ -17,8 +17,12 @@ import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -112,6 +116,32 @@ class RequestForwarderTest {
         assertThat(response.getContentAsString()).isEqualTo("ok");
         assertThat(response.getHeaders("X-Two")).containsExactly("a", "b");
         assertThat(response.getHeader(BranchesHeader.NAME)).contains("i-7");
+    }
+
+    @Test
+    void callBypassesTheProxyOfTheJvm() throws Exception {
+        request.setRequestURI("/proxied");
+        ProxySelector previous = ProxySelector.getDefault();
+        ProxySelector.setDefault(new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI target) {
+                return "/proxied".equals(target.getPath())
+                        ? List.of(new Proxy(
+                                Proxy.Type.HTTP,
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), ClosedPort.NUMBER)))
+                        : previous.select(target);
+            }
+
+            @Override
+            public void connectFailed(URI target, SocketAddress proxy, IOException failure) {}
+        });
+        try {
+            forwardTo(connection -> write(connection, "HTTP/1.1 201 Created\r\nContent-Length: 0\r\n\r\n"));
+        } finally {
+            ProxySelector.setDefault(previous);
+        }
+
+        assertThat(response.getStatus()).isEqualTo(201);
     }
 
     @Test
