@@ -25,7 +25,7 @@ public interface FenceStore {
      */
     boolean create() throws SQLException;
 
-    /** Whether the schema in which {@link #create} would create the table has no table or view yet. */
+    /** Whether {@link #create} would create the table in a schema that has no table or view yet; false if this role may not. */
     boolean isSchemaEmpty() throws SQLException;
 
     /** Logs a warning if replication would fail at the first fence row. */

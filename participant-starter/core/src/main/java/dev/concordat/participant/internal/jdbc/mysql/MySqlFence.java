@@ -45,9 +45,10 @@ final class MySqlFence implements FenceStore {
     public boolean isSchemaEmpty() throws SQLException {
         try (Connection connection = database.dataSource().getConnection()) {
             return !Sql.query(
-                    connection,
-                    "select 1 from information_schema.tables where table_schema = database() limit 1",
-                    ResultSet::next);
+                            connection,
+                            "select 1 from information_schema.tables where table_schema = database() limit 1",
+                            ResultSet::next)
+                    && MySqlFenceSchema.mayCreate(connection);
         }
     }
 

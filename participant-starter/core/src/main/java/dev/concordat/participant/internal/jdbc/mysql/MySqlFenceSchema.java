@@ -42,6 +42,24 @@ final class MySqlFenceSchema {
         }
     }
 
+    /**
+     * Whether this user may create the table. The server checks that when it prepares the statement, whereas the privileges in
+     * {@code information_schema} omit those of roles.
+     */
+    static boolean mayCreate(Connection connection) throws SQLException {
+        try {
+            MySqlDatabase.update(
+                    connection, "prepare concordat_probe from 'create table " + FenceTable.NAME + " (id int)'");
+        } catch (SQLException e) {
+            if (MySqlErrors.isTableUnavailable(e)) {
+                return false;
+            }
+            throw e;
+        }
+        MySqlDatabase.update(connection, "deallocate prepare concordat_probe");
+        return true;
+    }
+
     /** Runs a query for the database's id; empty if a table is missing or may not be read. */
     static Optional<String> readId(Connection connection, String query) throws SQLException {
         if (!isListed(connection)) {
