@@ -2,7 +2,10 @@ package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.internal.support.ExpiringCache;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +22,15 @@ public final class CallerConnections {
     /** Above the 8,192 connections that Tomcat accepts by default. */
     private static final int MAX_CONNECTIONS = 10_000;
 
+    /** The order of ids that are counters, as Tomcat's are. */
+    private static final Comparator<String> ID_ORDER =
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+
     private final LongSupplier nanos;
     private final ExpiringCache<String, Boolean> established;
+
+    /** The highest id that was ever {@link #established}. */
+    private final AtomicReference<String> highestId = new AtomicReference<>("");
 
     /** The connections that have served a request within {@link #IDLE_TIME}, and were left open. */
     private final ExpiringCache<String, Boolean> recent;
@@ -68,6 +78,9 @@ public final class CallerConnections {
             recent.remove(connection);
         } else if (reuse != Reuse.NONE) {
             established.put(connection, true);
+            if (ID_ORDER.compare(connection, highestId.get()) > 0) {
+                highestId.accumulateAndGet(connection, BinaryOperator.maxBy(ID_ORDER));
+            }
         }
         boolean keepAlive = reuse == Reuse.KEEP_ALIVE;
         return new Request(
@@ -79,9 +92,19 @@ public final class CallerConnections {
      * never fall silent, so its last conversations get the second half of the limit.
      */
     private boolean serves(Shutdown current, String connection, Reuse reuse) {
-        boolean inTime = reuse != Reuse.MULTIPLEXED
-                || nanos.getAsLong() - current.start() < current.limit().toNanos() / 2;
-        return current.serving() && ((inTime && established.get(connection).isPresent()) || awaitsIdleConnection());
+        boolean inFirstHalf =
+                nanos.getAsLong() - current.start() < current.limit().toNanos() / 2;
+        boolean known = (inFirstHalf || reuse != Reuse.MULTIPLEXED)
+                && established.get(connection).isPresent();
+        return current.serving() && (known || (inFirstHalf && mayBeEvicted(connection)) || awaitsIdleConnection());
+    }
+
+    /**
+     * The servlet API does not report that a connection has closed, so closed ones can evict one that is idle. This is true for
+     * every evicted id. It is also true for new ids that are no counters, so it applies only in the first half of the limit.
+     */
+    private boolean mayBeEvicted(String connection) {
+        return established.size() == MAX_CONNECTIONS && ID_ORDER.compare(connection, highestId.get()) <= 0;
     }
 
     /**

@@ -42,6 +42,29 @@ class CallerConnectionsTest {
     }
 
     @Test
+    void idleConnectionIsServedAfterManyOthersHaveComeAndGone() {
+        for (int id = 0; id < 30_000; id++) {
+            call(Integer.toHexString(id), Reuse.KEEP_ALIVE);
+        }
+        connections.beginShutdown(LIMIT, false);
+
+        assertThat(isServed("f", Reuse.KEEP_ALIVE)).isTrue();
+        assertThat(isServed(Integer.toHexString(30_000), Reuse.KEEP_ALIVE)).isFalse();
+    }
+
+    @Test
+    void idsThatAreNoCountersProlongTheShutdownByHalfOfTheLimitAtMost() {
+        for (int id = 30_000; id > 0; id--) {
+            call("id-" + id, Reuse.KEEP_ALIVE);
+        }
+        connections.beginShutdown(LIMIT, false);
+
+        assertThat(isServed("id-30000", Reuse.KEEP_ALIVE)).isTrue();
+        nanos.addAndGet(LIMIT.toNanos() / 2);
+        assertThat(isServed("id-0", Reuse.KEEP_ALIVE)).isFalse();
+    }
+
+    @Test
     void continuingTrafficDoesNotProlongTheWaitForIdleConnections() {
         call("idle", Reuse.KEEP_ALIVE);
         connections.beginShutdown(LIMIT, true);
