@@ -54,8 +54,8 @@ public @interface GlobalTransactional {
     /**
      * Whether the transaction may commit although a call got no usable response. That call's work is then aborted while
      * the rest commits. A conversation, which is the default, still aborts if another call has
-     * left work in an open branch, because the lost call may have written there too. That does not apply to a call that never
-     * connected.
+     * left work in an open branch, because the lost call may have written there too. A call that never connected is not lost,
+     * and needs no attribute.
      */
     boolean tolerateLostCalls() default false;
 

@@ -60,6 +60,7 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.client.ResourceAccessException;
 
 /** Tests transactions in which a call gets no connection, and is then retried or given up. */
 @Tag("long")
@@ -68,7 +69,6 @@ class UnconnectedCallsIT {
 
     private static final GlobalTransactionOptions CONVERSATION = GlobalTransactionOptions.DEFAULTS;
     private static final GlobalTransactionOptions EARLY = CONVERSATION.withPrepare(Prepare.ON_RETURN);
-    private static final GlobalTransactionOptions TOLERANT = CONVERSATION.withTolerateLostCalls(true);
     private static final String NO_ADDRESS = "http://missing.test";
     private static final MethodDescriptor<String, String> ADD =
             TextMethods.of(MethodDescriptor.MethodType.UNARY, "Ledger/Add");
@@ -158,47 +158,43 @@ class UnconnectedCallsIT {
 
     @ParameterizedTest
     @EnumSource
-    void fallbackCommitsWithTolerateLostCalls(Client client) {
-        run(TOLERANT, () -> {
-            sender(client).post(entry(live));
-            fail(client, "POST", ClosedPort.URL + "/optional");
-            fail(client, "POST", NO_ADDRESS + "/optional");
+    void fallbackCommits(Client client) {
+        URI stopped = stoppedInstance();
+        for (GlobalTransactionOptions options : List.of(CONVERSATION, EARLY)) {
+            run(options, () -> {
+                sender(client).post(entry(live));
+                fail(client, "POST", entry(stopped));
+                fail(client, "POST", ClosedPort.URL + "/optional");
+                fail(client, "POST", NO_ADDRESS + "/optional");
+            });
+        }
+
+        assertThat(stock.entries(name)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void loopCommitsItsNextItem(Client client) {
+        URI stopped = stoppedInstance();
+
+        run(CONVERSATION, () -> {
+            assertThatThrownBy(() -> sender(client).send("POST", URI.create(entry(stopped) + "?item=a"), "a"));
+            assertThatCode(() -> sender(client).send("POST", URI.create(entry(live) + "?item=b"), "b"))
+                    .doesNotThrowAnyException();
         });
 
         assertThat(stock.entries(name)).hasSize(1);
     }
 
-    /** OkHttp opens a call only once it has a connection. */
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OKHTTP")
-    void fallbackAbortsWithoutTolerateLostCalls(Client client) {
-        URI stopped = stoppedInstance();
-
-        assertAborts(CONVERSATION, "no response", () -> {
-            sender(client).post(entry(live));
-            fail(client, "POST", entry(stopped));
-            sender(client).post(entry(live) + "another");
-        });
-    }
-
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OKHTTP")
-    void requestWithAnotherBodyIsNoRetry(Client client) {
-        URI stopped = stoppedInstance();
-
-        assertAborts(CONVERSATION, "no response", () -> {
-            assertThatThrownBy(() -> sender(client).send("POST", URI.create(entry(stopped)), "a"));
-            assertThatCode(() -> sender(client).send("POST", URI.create(entry(live)), "b"))
-                    .doesNotThrowAnyException();
-        });
-    }
-
     @Test
-    void sameRequestToAnUnknownServiceIsNoRetry() {
-        assertAborts(CONVERSATION, "no response", () -> {
-            fail(Client.JDK, "POST", entry(ClosedPort.URL));
-            sender(Client.JDK).post(entry(live));
-        });
+    void propagatedExceptionAborts() {
+        assertThatThrownBy(() -> run(CONVERSATION, () -> {
+                    sender(Client.JDK).post(entry(live));
+                    sender(Client.JDK).post(entry(ClosedPort.URL));
+                }))
+                .hasCauseInstanceOf(ResourceAccessException.class);
+
+        assertThat(stock.entries(name)).isEmpty();
     }
 
     @Test
@@ -218,7 +214,7 @@ class UnconnectedCallsIT {
     }
 
     @Test
-    void grpcCallCommitsAfterARetryOrWithTolerateLostCalls() throws IOException {
+    void grpcCallCommitsAfterARetryOrAFallback() throws IOException {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerServiceDefinition.builder("Ledger")
                         .addMethod(ADD, ServerCalls.asyncUnaryCall((request, response) -> {
@@ -239,12 +235,7 @@ class UnconnectedCallsIT {
             refused.run();
         };
         try {
-            assertAborts(CONVERSATION, "no response", fallback);
-            assertAborts(CONVERSATION, "no response", () -> {
-                refused.run();
-                callOverGrpc(server.getPort(), name + "another");
-            });
-            run(TOLERANT, fallback);
+            run(CONVERSATION, fallback);
             run(CONVERSATION, () -> {
                 refused.run();
                 callOverGrpc(server.getPort(), name);
@@ -287,7 +278,7 @@ class UnconnectedCallsIT {
     @ParameterizedTest
     @EnumSource
     void deliveredAttemptBeforeARefusedOneAbortsAConversation(Client client) {
-        assertAborts(TOLERANT, "", () -> {
+        assertAborts(CONVERSATION, "", () -> {
             sender(client).post(entry(live));
             failAfterDelivery(client, live);
         });
@@ -314,7 +305,7 @@ class UnconnectedCallsIT {
 
     @Test
     void hiddenAttemptInABranchThatNoResponseNamesIsLeftOut() {
-        run(TOLERANT, () -> {
+        run(CONVERSATION, () -> {
             sender(Client.JDK).post(entry(Ledgers.url(middleInstance)));
             failAfterDelivery(Client.JDK, live);
         });
@@ -342,9 +333,22 @@ class UnconnectedCallsIT {
     }
 
     @Test
-    void fallbackInTheMiddleOfAChainAborts() {
-        assertThatThrownBy(() -> run(TOLERANT, () -> sender(Client.JDK).post(relay(ClosedPort.URL))))
-                .isInstanceOf(GlobalTransactionAbortedException.class);
+    void fallbackInTheMiddleOfAChainCommits() {
+        for (GlobalTransactionOptions options : List.of(CONVERSATION, EARLY)) {
+            run(options, () -> sender(Client.JDK).post(relay(ClosedPort.URL)));
+        }
+
+        assertThat(middle.entries(name)).hasSize(2);
+    }
+
+    @Test
+    void receiptsRevealAHiddenAttemptBeforeAFallbackInTheMiddleOfAChain() {
+        try (TcpRelay dying = dyingRelay(live)) {
+            assertAborts(CONVERSATION, "receipts", () -> {
+                sender(Client.JDK).post(entry(live));
+                sender(Client.JDK).post(relay(dying.url()));
+            });
+        }
 
         assertThat(middle.entries(name)).isEmpty();
     }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.outgoing.ApplicationCall;
 import dev.concordat.participant.internal.transaction.outgoing.HolderSearch;
 import dev.concordat.participant.internal.transaction.outgoing.OutgoingCall;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.apache.dubbo.rpc.RpcException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Gives each attempt of one call its own branch, and records its result. A cluster retries below its filters, and may do so
@@ -108,7 +110,7 @@ final class DubboAttempts {
         try {
             result = provider.invoke(invocation);
         } catch (RuntimeException | Error e) {
-            call.onNoResponse(describe(e));
+            recordFailure(call, target, e);
             throw e;
         }
         boolean failsOver = ((AsyncRpcResult) result).getResponseFuture().isDone()
@@ -119,7 +121,7 @@ final class DubboAttempts {
             if (failure == null) {
                 record(call, target, response);
             } else {
-                call.onNoResponse(describe(failure));
+                recordFailure(call, target, failure);
             }
         });
         if (thrown && hasResponse(result) && result.getException() instanceof RpcException rejected) {
@@ -131,6 +133,16 @@ final class DubboAttempts {
                     RpcException.LIMIT_EXCEEDED_EXCEPTION, result.getException().getMessage(), result.getException());
         }
         return result;
+    }
+
+    /** Takes only a failure of this consumer. An exception in a result may be the provider's, whose causes prove nothing. */
+    private static void recordFailure(OutgoingCall call, DubboTarget target, Throwable failure) {
+        // The tri protocol connects in the background, and reports a missing connection only by this message.
+        String unavailable = "UNAVAILABLE : upstream " + target.provider().getAddress() + " is unavailable";
+        boolean unconnected = unavailable.equals(
+                NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
+        call.noteCause(unconnected ? new ConnectException(unavailable) : failure);
+        call.onNoResponse(describe(failure));
     }
 
     private static boolean hasResponse(Result completed) {

@@ -138,13 +138,11 @@ public final class FeignAdapter {
     }
 
     private Optional<OutgoingCall> open(Request request) {
-        Optional<OutgoingCall> opened = calls.open(
+        return calls.open(
                 BranchScope.current().orElse(null),
                 request.httpMethod().name(),
                 CallTarget.parse(request.url()),
                 first(request.headers(), TransactionHeader.NAME));
-        opened.ifPresent(call -> call.setBody(request.body()));
-        return opened;
     }
 
     private Response execute(ApplicationCall whole, Client client, Request first, Request.Options options)

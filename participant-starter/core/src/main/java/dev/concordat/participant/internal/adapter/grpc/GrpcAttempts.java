@@ -87,12 +87,6 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         attempts.forEach(attemptTracer -> action.accept(attemptTracer.call.call()));
     }
 
-    /** Records the request's message. Call it before {@link #close}. */
-    synchronized void setMessage(Object message) {
-        first.call().setBody(message);
-        forEach(attempt -> attempt.setBody(message));
-    }
-
     /** Records that the application has failed to process the response. */
     void discard(Throwable failure) {
         forEach(attempt -> attempt.onDiscarded(failure.getClass().getSimpleName()));

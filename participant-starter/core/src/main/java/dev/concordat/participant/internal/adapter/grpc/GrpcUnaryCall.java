@@ -38,7 +38,6 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
     private final SynchronizationContext sequence = new SynchronizationContext((thread, failure) -> abort(failure));
 
     private volatile @Nullable ClientCall<Q, R> current;
-    private volatile @Nullable Q requestMessage;
     private volatile boolean canceled;
     private volatile Optional<GrpcStubResult<?>> stub = Optional.empty();
 
@@ -104,7 +103,6 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void sendMessage(Q message) {
-        requestMessage = message;
         perform(call -> call.sendMessage(message));
     }
 
@@ -176,7 +174,6 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
                 return;
             }
             Status status = result(received);
-            Optional.ofNullable(requestMessage).ifPresent(attempts::setMessage);
             Optional<BranchRefusedException> refusal = attempts.close(status, fromParticipant, trailers);
             stub.ifPresent(result -> attempts.forEach(attempt -> result.add(attempt, address)));
             if (refusal.isPresent()) {

@@ -82,7 +82,7 @@ public final class HttpComponentsAdapter implements ExecChainHandler {
             throws IOException, HttpException {
         Optional<HttpComponentsCall> enclosing = HttpComponentsCall.in(scope.clientContext);
         HttpComponentsCall call = enclosing.orElseGet(() -> new HttpComponentsCall(calls));
-        Optional<OutgoingCall> opened = call.open(request, request.getEntity());
+        Optional<OutgoingCall> opened = call.open(request);
         ClassicHttpRequest sent = call.withoutCopies(request, ClassicHttpRequest.class, opened);
         if (opened.isEmpty()) {
             return chain.proceed(sent, scope);

@@ -68,7 +68,7 @@ final class HttpComponentsAsync implements AsyncExecChainHandler {
         HttpComponentsCall call = HttpComponentsCall.in(scope.clientContext).orElseThrow();
         Optional<OutgoingCall> opened;
         try {
-            opened = call.open(request, body);
+            opened = call.open(request);
         } catch (BranchRefusedException e) {
             callback.failed(e);
             return;

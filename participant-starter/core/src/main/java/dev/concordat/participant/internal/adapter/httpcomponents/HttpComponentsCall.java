@@ -16,7 +16,6 @@ import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpRequest;
 import org.apache.hc.core5.http.HttpResponse;
@@ -80,7 +79,7 @@ final class HttpComponentsCall {
     }
 
     /** Opens one exchange, and sets its header. */
-    Optional<OutgoingCall> open(HttpRequest request, @Nullable EntityDetails body) {
+    Optional<OutgoingCall> open(HttpRequest request) {
         Header existing = request.getFirstHeader(TransactionHeader.NAME);
         Header marker = request.getFirstHeader(ReadOnlyHeader.NAME);
         URI address = address(request);
@@ -98,7 +97,6 @@ final class HttpComponentsCall {
                                         existing == null ? null : existing.getValue())));
         opened.ifPresent(call -> {
             whole.add(call);
-            call.setBody(body == null || body.getContentLength() == 0 ? null : body);
             queue = calls.queuedCalls().watch(call, address);
             OutgoingCall.REQUEST_HEADERS.forEach(request::removeHeaders);
             request.setHeader(call.headerName(), call.headerReportingRedirects());

@@ -84,16 +84,12 @@ public final class JdkHttpAdapter {
     private Optional<OutgoingCall> open(HttpRequest request) {
         BranchScope scope = BranchScope.current().orElse(null);
         String marker = request.headers().firstValue(ReadOnlyHeader.NAME).orElse(null);
-        Optional<OutgoingCall> opened = SnapshotCall.openBelowBalancer(calls, scope, request.uri(), marker)
+        return SnapshotCall.openBelowBalancer(calls, scope, request.uri(), marker)
                 .or(() -> calls.open(
                         scope,
                         request.method(),
                         request.uri(),
                         request.headers().firstValue(TransactionHeader.NAME).orElse(null)));
-        opened.ifPresent(call -> call.setBody(request.bodyPublisher()
-                .filter(body -> body.contentLength() != 0)
-                .orElse(null)));
-        return opened;
     }
 
     private HttpRequest withHeader(HttpRequest request, OutgoingCall call) {

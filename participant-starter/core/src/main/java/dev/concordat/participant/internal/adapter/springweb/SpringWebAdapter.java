@@ -199,7 +199,6 @@ public final class SpringWebAdapter {
             throws IOException {
         PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
         request.getHeaders().set(call.headerName(), header);
-        call.setBody(body);
         OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         QueuedCalls.Watch queue = calls.queuedCalls().watch(call, address);
         ClientHttpResponse response;

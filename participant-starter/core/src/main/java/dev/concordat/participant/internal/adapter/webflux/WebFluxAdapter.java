@@ -218,7 +218,6 @@ public final class WebFluxAdapter {
     private Mono<ClientResponse> send(
             OutgoingCall call, String header, ApplicationCall whole, ClientRequest request, ExchangeFunction next) {
         whole.add(call);
-        call.setBody(request.body());
         ClientRequest sent = withoutHeaders(request)
                 .headers(headers -> {
                     headers.set(call.headerName(), header);

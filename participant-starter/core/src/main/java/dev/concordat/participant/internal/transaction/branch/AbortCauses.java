@@ -1,18 +1,12 @@
 package dev.concordat.participant.internal.transaction.branch;
 
-import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.Vote;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The reasons why one context's transaction cannot commit. The first of each kind is kept. Not thread-safe. */
 final class AbortCauses {
-
-    /** The causes that a retry of their call can still withdraw. They precede {@link #first}. */
-    private final Map<BranchId, AbortCause> withdrawable = new LinkedHashMap<>();
 
     private @Nullable AbortCause first;
     private @Nullable AbortCause global;
@@ -25,24 +19,6 @@ final class AbortCauses {
         if (first == null) {
             first = cause;
         }
-    }
-
-    /** Adds a cause that counts until it is withdrawn. */
-    void addForCall(BranchId call, AbortCause cause) {
-        if (first == null) {
-            withdrawable.put(call, cause);
-        }
-    }
-
-    void withdraw(BranchId call) {
-        withdrawable.remove(call);
-    }
-
-    /** Like {@link #first}, but the cause can no longer be withdrawn. */
-    Optional<AbortCause> settle() {
-        first = first().orElse(null);
-        withdrawable.clear();
-        return first();
     }
 
     void addGlobal(AbortCause cause) {
@@ -61,9 +37,7 @@ final class AbortCauses {
     }
 
     Optional<AbortCause> first() {
-        return withdrawable.isEmpty()
-                ? Optional.ofNullable(first)
-                : withdrawable.values().stream().findFirst();
+        return Optional.ofNullable(first);
     }
 
     Optional<AbortCause> global() {

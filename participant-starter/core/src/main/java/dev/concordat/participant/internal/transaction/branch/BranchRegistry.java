@@ -194,9 +194,9 @@ public final class BranchRegistry {
         return causes.global();
     }
 
-    /** Returns the reason why the transaction is rollback-only, if it is. No retry withdraws it afterwards, because the caller may act on it. */
+    /** Returns the reason why the transaction is rollback-only, if it is. */
     public synchronized Optional<AbortCause> rollbackCause() {
-        return causes.settle();
+        return causes.first();
     }
 
     /** Whether the context is rollback-only, or has rolled back a local transaction that it has not retried. */

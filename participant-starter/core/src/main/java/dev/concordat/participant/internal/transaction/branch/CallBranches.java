@@ -30,7 +30,7 @@ public final class CallBranches {
     private final Map<BranchId, String> unobservedWrites = new LinkedHashMap<>();
     private final Set<BranchId> withWork = new LinkedHashSet<>();
     private final Set<BranchId> failed = new LinkedHashSet<>();
-    private final Map<BranchId, CallIdentity> unconnected = new LinkedHashMap<>();
+    private final Set<BranchId> unconnected = new LinkedHashSet<>();
     private int workCount;
     private int callsBack;
     private int unanswered;
@@ -71,7 +71,7 @@ public final class CallBranches {
         return anyOpened;
     }
 
-    /** Whether a call has returned an error response. */
+    /** Whether a call has returned an error response, or could not connect. */
     public boolean hasAnyFailed() {
         return anyFailed;
     }
@@ -113,7 +113,7 @@ public final class CallBranches {
         }
     }
 
-    /** Whether this call has received an error response. */
+    /** Whether this call has received an error response, or could not connect. */
     public boolean hasFailed(BranchId call) {
         synchronized (registry) {
             return failed.contains(call);
@@ -213,47 +213,25 @@ public final class CallBranches {
     }
 
     /**
-     * Records a lost call whose client has failed to connect. A hidden earlier attempt may have been delivered, so a commit still
-     * leaves its branches out, and relies on the receipts of the held ones.
+     * Records a call that has failed because its client could not connect. A hidden earlier attempt may have been delivered, so a
+     * commit leaves the call's branches out, and relies on the receipts of the held ones.
      */
-    public void recordUnconnected(BranchId call, CallIdentity identity, String detail, String summary) {
+    public void recordUnconnected(BranchId call, @Nullable ParticipantName participant) {
         synchronized (registry) {
             if (lifecycle.isSealed()) {
                 return;
             }
-            lifecycle.close(call, new Lost(identity.participant(), false));
-            anyLost = true;
-            unconnected.put(call, identity);
+            recordAbandoned(call, participant);
+            anyFailed = true;
+            failed.add(call);
+            unconnected.add(call);
             held.recordUnconnectedCall();
-            if (!toleratesLostCalls) {
-                causes.addForCall(call, new AbortCause(AbortCode.LOST_CALL, detail, summary));
-            }
-        }
-    }
-
-    /** Returns the calls that got no connection. */
-    public List<BranchId> unconnected() {
-        synchronized (registry) {
-            return List.copyOf(unconnected.keySet());
         }
     }
 
     /** The caller holds the lock. */
     boolean isUnconnected(BranchId call) {
-        return unconnected.containsKey(call);
-    }
-
-    /** Records that a call has succeeded, and so replaces those of the {@code earlier} unconnected calls that it repeats. */
-    public void recordRetry(List<BranchId> earlier, CallIdentity retry) {
-        synchronized (registry) {
-            unconnected.forEach((call, identity) -> {
-                if (!lifecycle.isSealed() && earlier.contains(call) && identity.isRepeatedBy(retry)) {
-                    branches.replace(
-                            call, new Lost(identity.participant(), false), new Lost(identity.participant(), true));
-                    causes.withdraw(call);
-                }
-            });
-        }
+        return unconnected.contains(call);
     }
 
     /** Returns the lost and the failed calls, also nested ones, whose branches may not all have been reported. */
@@ -337,8 +315,7 @@ public final class CallBranches {
     private void recordFailure(BranchId call, BranchesHeader header) {
         for (Entry entry : header.branches()) {
             mayHaveUnnamedBranches |= entry.isLeftOut();
-            // The callee has not retried its unconnected call successfully, so that call is lost.
-            held.recordNotice(toleratesLostCalls ? call : null, entry);
+            held.recordNotice(call, entry);
             if (entry.vote() == null) {
                 held.recordFailure(entry).ifPresent(causes::add);
             } else if (entry.vote() != Vote.READ_ONLY) {

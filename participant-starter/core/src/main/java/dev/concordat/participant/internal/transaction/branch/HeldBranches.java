@@ -126,19 +126,15 @@ final class HeldBranches {
         anyUnconnected = true;
     }
 
-    /**
-     * Records the entry if it is a callee's {@link #notice}, and returns whether it is.
-     *
-     * @param call the call that returned it; null to count the callee's unconnected calls like other lost ones
-     */
-    boolean recordNotice(@Nullable BranchId call, Entry entry) {
+    /** Records the entry if it is the {@link #notice} of this call's callee, and returns whether it is. */
+    boolean recordNotice(BranchId call, Entry entry) {
         String cause = entry.cause();
         if (entry.vote() != Vote.READ_ONLY || cause == null || !cause.startsWith(NOTICE)) {
             return false;
         }
         List<String> ids =
                 new ArrayList<>(List.of(cause.substring(NOTICE.length()).split(" ", -1)));
-        if (call != null && ids.contains(UNCONNECTED + call.value())) {
+        if (ids.contains(UNCONNECTED + call.value())) {
             ids.remove(ANY);
             recordUnconnectedCall();
         }

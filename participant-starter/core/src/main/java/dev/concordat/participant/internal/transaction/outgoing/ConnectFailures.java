@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -14,6 +15,9 @@ final class ConnectFailures {
     /** Causes can form a cycle. */
     private static final int MAX_CAUSES = 20;
 
+    /** Named, because the library is optional. Its superclass also stands for a read timeout. */
+    private static final String APACHE_TIMEOUT = "org.apache.hc.client5.http.ConnectTimeoutException";
+
     private ConnectFailures() {}
 
     static boolean isCauseOf(@Nullable Throwable failure) {
@@ -23,6 +27,8 @@ final class ConnectFailures {
                         .anyMatch(cause -> cause instanceof ConnectException
                                 || cause instanceof NoRouteToHostException
                                 || cause instanceof UnknownHostException
-                                || cause instanceof UnresolvedAddressException);
+                                || cause instanceof UnresolvedAddressException
+                                || cause instanceof HttpConnectTimeoutException
+                                || cause.getClass().getName().equals(APACHE_TIMEOUT));
     }
 }

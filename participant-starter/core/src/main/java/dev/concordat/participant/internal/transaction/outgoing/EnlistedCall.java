@@ -4,7 +4,6 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallDecision;
-import dev.concordat.participant.internal.transaction.branch.CallIdentity;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +50,6 @@ public final class EnlistedCall implements OutgoingCall {
     /** The method of the request, if the calling thread waits for it. */
     private volatile @Nullable String blockingMethod;
 
-    /** The calls that had got no connection when this one was opened, and that it may be the retry of. */
-    private final List<BranchId> earlierUnconnected;
-
-    private volatile @Nullable Object body;
     private volatile boolean sent;
     private volatile boolean unconnected;
     private boolean ended;
@@ -74,7 +68,6 @@ public final class EnlistedCall implements OutgoingCall {
         this.scope = scope;
         this.branch = branch;
         this.address = address;
-        this.earlierUnconnected = scope.branches().calls().unconnected();
     }
 
     @Override
@@ -90,11 +83,6 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public void markBlocking(String method) {
         blockingMethod = method;
-    }
-
-    @Override
-    public void setBody(@Nullable Object content) {
-        body = Objects.requireNonNullElse(content, new byte[0]);
     }
 
     @Override
@@ -250,9 +238,6 @@ public final class EnlistedCall implements OutgoingCall {
                     .filter(entry -> isCalleeBranch(entry.branch().value()))
                     .findFirst()
                     .ifPresent(entry -> calls.recordParticipant(address, entry.participant()));
-            if (succeeded && !earlierUnconnected.isEmpty()) {
-                scope.branches().calls().recordRetry(earlierUnconnected, identity());
-            }
         } catch (IllegalStateException e) {
             throw new BranchRefusedException(
                     scope.transaction(),
@@ -268,22 +253,6 @@ public final class EnlistedCall implements OutgoingCall {
                                     + ReceiptsHeader.NAME + " header that is not usable: " + e.getMessage());
             markLost(String.valueOf(e.getMessage()), describe("got a malformed response"));
         }
-    }
-
-    private CallIdentity identity() {
-        Object content = body;
-        if (content instanceof byte[] bytes) {
-            CRC32C checksum = new CRC32C();
-            checksum.update(bytes);
-            content = checksum.getValue();
-        }
-        return new CallIdentity(
-                request.method(),
-                address.getRawAuthority(),
-                address.getRawPath(),
-                address.getRawQuery(),
-                content,
-                calls.participantAt(address));
     }
 
     private static String join(@Nullable List<String> values) {
@@ -430,7 +399,7 @@ public final class EnlistedCall implements OutgoingCall {
 
     private void markLost(String detail, String summary) {
         if (unconnected && !sent) {
-            scope.branches().calls().recordUnconnected(branch, identity(), detail, summary);
+            scope.branches().calls().recordUnconnected(branch, calls.participantAt(address));
         } else {
             scope.branches().calls().recordLost(branch, calls.participantAt(address), detail, summary);
         }

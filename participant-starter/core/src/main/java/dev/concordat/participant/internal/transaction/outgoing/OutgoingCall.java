@@ -58,13 +58,6 @@ public sealed interface OutgoingCall extends CallAttempt
     /** Records, before the header is read, that the current thread sends a request with this method and waits for its response. */
     default void markBlocking(String method) {}
 
-    /**
-     * Records the body of the request, which distinguishes a retry from another call to the same URL.
-     *
-     * @param body its bytes, or the client's object for it, which is compared with {@code equals}; null if it has none
-     */
-    default void setBody(@Nullable Object body) {}
-
     /** Returns the header value for a client that may follow redirects automatically. */
     String header();
 

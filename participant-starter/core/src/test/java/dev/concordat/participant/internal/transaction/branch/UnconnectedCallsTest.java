@@ -9,7 +9,6 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,28 +19,21 @@ class UnconnectedCallsTest {
 
     private static final ParticipantName SHOP = new ParticipantName("shop");
     private static final ParticipantName STOCK = new ParticipantName("stock");
-    private static final CallIdentity RESERVE = reserve("stock-1", "a", STOCK);
 
     private final BranchRegistry registry = BranchRegistry.ofInitiator(SHOP, false);
 
-    private static CallIdentity reserve(String host, @Nullable String body, @Nullable ParticipantName participant) {
-        return new CallIdentity("POST", host, "/reservations", null, body, participant);
-    }
-
     private static void failToConnect(BranchRegistry caller) {
-        caller.calls().recordUnconnected(caller.calls().open(), RESERVE, "refused", "refused");
+        caller.calls().recordUnconnected(caller.calls().open(), STOCK);
     }
 
     /** Makes a call that leaves a held branch. */
-    private static void succeed(BranchRegistry caller, CallIdentity identity, boolean withReceipt) {
-        List<BranchId> earlier = caller.calls().unconnected();
+    private static void succeed(BranchRegistry caller, boolean withReceipt) {
         BranchId call = caller.calls().open();
         caller.calls()
                 .recordResponse(
                         call,
                         new BranchesHeader(List.of(Entry.held(call, STOCK, "i-1"))),
                         withReceipt ? Map.of(call, 7L) : Map.of());
-        caller.calls().recordRetry(earlier, identity);
     }
 
     private static boolean commits(BranchRegistry initiator) {
@@ -51,67 +43,54 @@ class UnconnectedCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void retryCommitsOnlyIfEveryHeldBranchHasReceipts(boolean withReceipt) {
+    void restCommitsOnlyIfEveryHeldBranchHasReceipts(boolean withReceipt) {
         failToConnect(registry);
-        succeed(registry, RESERVE, withReceipt);
+        succeed(registry, withReceipt);
 
         assertThat(commits(registry)).isEqualTo(withReceipt);
     }
 
     @Test
-    void retryAbortsIfTheCommitCarriesNoReceipts() {
+    void restAbortsIfTheCommitCarriesNoReceipts() {
         failToConnect(registry);
-        succeed(registry, RESERVE, true);
+        succeed(registry, true);
 
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
-    /** The later call reaches the stock service at stock-1. An empty value is unknown. */
-    @ParameterizedTest
-    @CsvSource({
-        "stock-1, , a, a, true",
-        "stock-2, stock, a, a, true",
-        "stock-2, , a, a, false",
-        "shop-1, shop, a, a, false",
-        "stock-1, stock, a, b, false",
-        "stock-1, stock, , , false"
-    })
-    void retryIsKnownToHaveTheSameServiceAndBody(
-            String host,
-            @Nullable ParticipantName service,
-            @Nullable String body,
-            @Nullable String laterBody,
-            boolean commits) {
-        registry.calls().recordUnconnected(registry.calls().open(), reserve(host, body, service), "refused", "refused");
-        succeed(registry, reserve("stock-1", laterBody, STOCK), true);
+    @Test
+    void callIsFailedButLeavesTheTransactionAbleToCommit() {
+        BranchId call = registry.calls().open();
+        registry.calls().recordUnconnected(call, STOCK);
 
-        assertThat(commits(registry)).isEqualTo(commits);
+        assertThat(registry.rollbackCause()).isEmpty();
+        assertThat(registry.calls().hasFailed(call)).isTrue();
+        assertThat(registry.calls().hasAnyFailed()).isTrue();
+        assertThat(registry.leftOutIds()).containsExactly(call.value());
     }
 
     @Test
-    void retryDoesNotWithdrawACauseThatWasRead() {
+    void anotherCallWithoutAResponseStillAborts() {
         failToConnect(registry);
-        assertThat(registry.rollbackCause()).isPresent();
-        succeed(registry, RESERVE, true);
+        registry.calls().recordLost(registry.calls().open(), STOCK, "timed out");
 
-        assertThat(commits(registry)).isFalse();
+        assertThat(registry.rollbackCause().map(AbortCause::detail)).contains("timed out");
     }
 
     @Test
-    void retryKeepsALaterCause() {
-        failToConnect(registry);
-        registry.setRollbackOnly(AbortCode.REQUESTED, "sold out");
-        succeed(registry, RESERVE, true);
+    void callInAResumedSagaWithAnEarlierHeldBranchAborts() {
+        BranchRegistry saga = BranchRegistry.ofResumedSaga(new BranchId("r1"), List.of(new BranchId("1")), SHOP, false);
+        failToConnect(saga);
 
-        assertThat(registry.rollbackCause().map(AbortCause::detail)).contains("sold out");
+        assertThat(saga.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
-    /** An older caller reads the asterisk, and aborts. */
+    /** A caller that checks no receipts reads the asterisk, and aborts. */
     @Test
-    void calleeReportsItsRetryAsFailedWorkInAnyBranch() {
+    void calleeReportsTheCallAsFailedWorkInAnyBranch() {
         BranchRegistry callee = BranchRegistry.ofCall(new BranchId("1"), SHOP);
         failToConnect(callee);
-        succeed(callee, RESERVE, true);
+        succeed(callee, true);
 
         assertThat(callee.sealAndReport().branches())
                 .noneMatch(entry -> entry.vote() == Vote.REFUSED)
@@ -123,19 +102,17 @@ class UnconnectedCallsTest {
     @CsvSource({"1, true", "1.1, false"})
     void noticeCountsOnlyForTheCallThatItNames(String named, boolean commits) {
         registry.calls().recordResponse(registry.calls().open(), notice(named));
-        succeed(registry, RESERVE, true);
+        succeed(registry, true);
 
         assertThat(commits(registry)).isEqualTo(commits);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void errorAfterACalleesUnconnectedCallCommitsOnlyIfLostCallsAreTolerated(boolean tolerated) {
-        BranchRegistry initiator = BranchRegistry.ofInitiator(SHOP, tolerated);
-        initiator.calls().recordErrorResponse(initiator.calls().open(), notice("1"));
-        succeed(initiator, RESERVE, true);
+    @Test
+    void caughtErrorAfterACalleesUnconnectedCallCommits() {
+        registry.calls().recordErrorResponse(registry.calls().open(), notice("1"));
+        succeed(registry, true);
 
-        assertThat(commits(initiator)).isEqualTo(tolerated);
+        assertThat(commits(registry)).isTrue();
     }
 
     private static BranchesHeader notice(String named) {
