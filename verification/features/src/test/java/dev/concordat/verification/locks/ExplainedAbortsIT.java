@@ -278,9 +278,9 @@ class ExplainedAbortsIT {
         assertExplained(beforeVote, ((GlobalTransactionAbortedException) beforeVote.thrown()).reason(), "mortal");
         assertExplained(
                 beforeCall,
-                "lost-call",
-                "a POST call to mortal at " + url.substring("http://".length()) + " got no response (",
-                "and the method threw org.springframework.web.client.ResourceAccessException");
+                "requested",
+                "the method threw org.springframework.web.client.ResourceAccessException after a POST call to mortal at "
+                        + url.substring("http://".length()) + " got no response (");
     }
 
     @Test

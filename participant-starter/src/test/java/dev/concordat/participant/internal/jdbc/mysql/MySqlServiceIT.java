@@ -300,6 +300,22 @@ class MySqlServiceIT {
     }
 
     @Test
+    void emptySchemaWaitsForItsMigrationsOnlyIfTheUserMayCreateTheFence() {
+        Database empty = server.createDatabase();
+        String schema = empty.name() + ".*";
+
+        server.execute("revoke create on " + schema + " from " + empty.user());
+        assertThat(findings(empty))
+                .singleElement()
+                .extracting(Diagnosis::remedy)
+                .asString()
+                .containsIgnoringCase("create table");
+
+        server.execute("grant create on " + schema + " to " + empty.user());
+        assertThat(findings(empty)).isEmpty();
+    }
+
+    @Test
     void missingPrivilegeAndBoundTransactionsStopTheStartOnMySql() {
         assumeFalse(server.isMariaDb());
         server.execute("set global xa_detach_on_prepare = OFF");

@@ -16,6 +16,7 @@ import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.net.URI;
@@ -366,6 +367,22 @@ class DubboTest {
         commit(DEFAULTS, () -> List.of(holder, any, any).forEach(remote -> remote.add("plain")));
 
         assertNoCallIsCounted(protocol);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void aCallThatNeverConnectedFailsAlone(String protocol) {
+        Stock remote = shop.refer(stock.url(protocol));
+        Stock stopped = shop.refer(protocol + "://" + ClosedPort.ADDRESS, "check", "false");
+
+        for (GlobalTransactionOptions options : List.of(DEFAULTS, EARLY)) {
+            commit(options, () -> {
+                remote.add("kept " + options.prepare());
+                assertThatThrownBy(() -> stopped.add("plain")).isInstanceOf(RpcException.class);
+            });
+        }
+
+        assertThat(items(stock)).hasSize(2);
     }
 
     @Test
