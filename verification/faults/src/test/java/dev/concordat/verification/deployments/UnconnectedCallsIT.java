@@ -75,6 +75,7 @@ class UnconnectedCallsIT {
 
     private final Ledgers stock = Ledgers.create("unconnected_stock");
     private final Ledgers middle = Ledgers.create("unconnected_middle");
+    private final Ledgers own = Ledgers.create("unconnected_caller");
 
     @AutoClose
     private final ConfigurableApplicationContext stockInstance = stock.startHere(LedgerApplication.Ledger.class);
@@ -84,7 +85,7 @@ class UnconnectedCallsIT {
 
     @AutoClose
     private final ConfigurableApplicationContext caller =
-            Ledgers.create("unconnected_caller").startHere(Balancing.class);
+            own.startHere(Balancing.class, LedgerApplication.Ledger.class);
 
     private final URI live = Ledgers.url(stockInstance);
     private final Map<Client, Sender> clients = new EnumMap<>(Client.class);
@@ -184,6 +185,28 @@ class UnconnectedCallsIT {
         });
 
         assertThat(stock.entries(name)).hasSize(1);
+    }
+
+    @Test
+    void initiatorsOwnWorkCommitsWithoutItsOnlyCall() {
+        for (GlobalTransactionOptions options : List.of(CONVERSATION, EARLY)) {
+            run(options, () -> {
+                caller.getBean(LedgerApplication.Ledger.class).addEntry(name);
+                fail(Client.JDK, "POST", entry(ClosedPort.URL));
+            });
+        }
+
+        assertThat(own.entries(name)).hasSize(2);
+    }
+
+    @Test
+    void receiptsRevealAHiddenAttemptInTheInitiatorsOwnBranch() {
+        assertAborts(CONVERSATION, "", () -> {
+            caller.getBean(LedgerApplication.Ledger.class).addEntry(name);
+            failAfterDelivery(Client.JDK, Ledgers.url(caller));
+        });
+
+        assertThat(own.entries(name)).isEmpty();
     }
 
     @Test
