@@ -100,6 +100,7 @@ final class Node implements AutoCloseable {
         reference.setInterface(Stock.class);
         reference.setUrl(url);
         reference.setParameters(CollectionUtils.toStringMap(parameters));
+        reference.setCheck(!"false".equals(reference.getParameters().get("check")));
         return reference.get();
     }
 

@@ -3,9 +3,9 @@ package dev.concordat.participant.internal.transaction.outgoing;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
-import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +15,9 @@ final class ConnectFailures {
     /** Causes can form a cycle. */
     private static final int MAX_CAUSES = 20;
 
-    /** Named, because the library is optional. Its superclass also stands for a read timeout. */
-    private static final String APACHE_TIMEOUT = "org.apache.hc.client5.http.ConnectTimeoutException";
+    /** Named, because only adapters depend on a client. Their superclasses also stand for read timeouts. */
+    private static final Set<String> CONNECT_TIMEOUTS =
+            Set.of("java.net.http.HttpConnectTimeoutException", "org.apache.hc.client5.http.ConnectTimeoutException");
 
     private ConnectFailures() {}
 
@@ -28,7 +29,6 @@ final class ConnectFailures {
                                 || cause instanceof NoRouteToHostException
                                 || cause instanceof UnknownHostException
                                 || cause instanceof UnresolvedAddressException
-                                || cause instanceof HttpConnectTimeoutException
-                                || cause.getClass().getName().equals(APACHE_TIMEOUT));
+                                || CONNECT_TIMEOUTS.contains(cause.getClass().getName()));
     }
 }
