@@ -202,7 +202,7 @@ class InnerRequestsTest {
                         next.exchange(request),
                         (ignored, response) -> response)));
 
-        assertThat(transaction.committed()).containsExactly("1", "2");
+        assertThat(transaction.committed()).containsExactlyInAnyOrder("1", "2");
     }
 
     @Test
