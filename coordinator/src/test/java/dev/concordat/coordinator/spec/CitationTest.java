@@ -86,6 +86,7 @@ class CitationTest {
             "JtaTransactionManager",
             "LocalTCC",
             "NullNode",
+            "RedisTemplate",
             "ProducerInterceptor",
             "RabbitAmqpTemplate",
             "RollbackException",

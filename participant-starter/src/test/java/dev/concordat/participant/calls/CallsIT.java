@@ -999,7 +999,11 @@ class CallsIT {
             callHotel("/write/room");
         });
 
-        assertThat(committed()).containsOnlyOnce("\"branch\":").contains("\"branch\":\"71\"");
+        // The write has a listener, and so a marker.
+        assertThat(committed())
+                .containsOnlyOnce("prepared")
+                .containsOnlyOnce("read-only")
+                .contains("\"branch\":\"71\"", "\"branch\":\"71.000");
     }
 
     @Test

@@ -42,9 +42,11 @@ class CacheTimingIT extends ShopFixture {
                 notes.add(aborted);
                 cache.put("inside", "new");
             });
+            assertThat(cache.get("outside")).isNotNull();
+            assertThat(cache.get("inside")).isNull();
         });
 
-        assertThat(cache.get("outside")).isNotNull();
+        assertThat(cache.get("outside")).as("evicted by the abort").isNull();
         assertThat(cache.get("inside")).isNull();
     }
 }
