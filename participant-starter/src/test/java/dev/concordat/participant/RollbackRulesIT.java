@@ -101,12 +101,6 @@ class RollbackRulesIT {
         }
 
         @GlobalTransactional
-        @Transactional(noRollbackFor = IOException.class)
-        public void toleratingLocally(Work work) throws Exception {
-            work.run();
-        }
-
-        @GlobalTransactional
         @Transactional(rollbackFor = Exception.class)
         public void rollingBackLocally(Work work) throws Exception {
             work.run();
@@ -281,10 +275,9 @@ class RollbackRulesIT {
     @Test
     void noRollbackForAppliesToAnUndeclaredException() {
         Style tolerating = (app, work) -> app.bean(Methods.class).tolerating(work);
-        Style locally = (app, work) -> app.bean(Methods.class).toleratingLocally(work);
 
-        assertThat(List.of(tolerating, locally))
-                .allMatch(style -> commits(ownRules, throughClient(style), new IOException()));
+        assertThat(commits(ownRules, throughClient(tolerating), new IOException()))
+                .isTrue();
     }
 
     @Test
@@ -345,11 +338,6 @@ class RollbackRulesIT {
 
     @Test
     void transactionalOnTheSameMethodSetsTheDefault() {
-        assertThat(commits(
-                        allExceptions,
-                        (app, work) -> app.bean(Methods.class).toleratingLocally(work),
-                        new IOException()))
-                .isTrue();
         assertThat(commits(
                         ownRules, (app, work) -> app.bean(Methods.class).rollingBackLocally(work), new IOException()))
                 .isFalse();

@@ -14,14 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -67,8 +64,16 @@ class TccConfigurationTest {
             return false;
         }
 
+        void rollback() {}
+    }
+
+    static class StatusResult {
+
+        @TccBranch(name = "hold", cancel = "rollback")
+        void hold() {}
+
         int rollback() {
-            return 0;
+            return 500;
         }
     }
 
@@ -84,10 +89,15 @@ class TccConfigurationTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void falseFailsTheHandlerAndOtherResultsAreReported(CapturedOutput output) {
+    void handlerResultThatCouldHideAFailureStopsTheStart() {
+        application.withBean(StatusResult.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("has the handler rollback, which returns int"));
+    }
+
+    @Test
+    void falseFailsTheHandler() {
         application.withBean(SeataStyle.class).run(context -> {
-            assertThat(output).contains("returns=int").doesNotContain("returns=boolean");
             assertThatThrownBy(context.getBean(SeataStyle.class)::hold).hasMessageContaining("returned false");
         });
     }

@@ -3,27 +3,26 @@ package dev.concordat.participant.internal.feature.tcc;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /** Interprets what confirm and cancel methods return. As in Seata, {@code false} requests a retry. */
 final class HandlerResults {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HandlerResults.class);
-
     private HandlerResults() {}
 
-    /** Warns about the handlers whose result has no effect. */
-    static void report(TccMethod method) {
+    /** Rejects a handler whose result may report a failure that the starter cannot recognize. */
+    static void verify(TccMethod method) {
         Stream.concat(Stream.ofNullable(method.confirm()), Stream.of(method.cancel()))
                 .filter(handler -> !ClassUtils.isVoidType(handler.getReturnType()))
                 .filter(handler -> !ClassUtils.isAssignable(boolean.class, handler.getReturnType()))
-                .forEach(handler -> LOG.warn(
-                        "The result of a TCC or saga handler is ignored. Throw an exception or return false to request a retry,"
-                                + " handler={}, returns={}",
-                        ClassUtils.getQualifiedMethodName(handler),
-                        handler.getReturnType().getSimpleName()));
+                .findFirst()
+                .ifPresent(handler -> {
+                    throw method.invalid(
+                            "has the handler " + handler.getName() + ", which returns "
+                                    + handler.getReturnType().getSimpleName()
+                                    + ". A failure in that result would count as a success",
+                            "Return void or boolean from the handler. An exception or false requests a retry.");
+                });
     }
 
     /** Fails the handler's local transaction if the result requests a retry. */

@@ -73,6 +73,7 @@ public final class TccMethods {
                     "was not found at startup, so after a restart its open branches wait for its next try",
                     "Let the bean's definition name its class, or add @Lazy(false).");
         }
+        HandlerResults.verify(method);
         TccMethod other = byName.put(method.name(), method);
         if (other != null
                 && !(other.bean().equals(method.bean())
@@ -84,9 +85,6 @@ public final class TccMethods {
                     "of the bean '" + method.bean() + "' has the name '" + method.name() + "', as does "
                             + other.method().getName() + " of the bean '" + other.bean() + "'",
                     "Give each @TccBranch its own name, because the name selects the handlers.");
-        }
-        if (other == null) {
-            HandlerResults.report(method);
         }
         return method;
     }

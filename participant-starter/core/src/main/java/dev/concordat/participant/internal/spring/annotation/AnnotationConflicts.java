@@ -18,8 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -31,13 +29,9 @@ import org.springframework.util.ReflectionUtils;
 /** Reports every {@code @GlobalTransactional} that can never work, or whose attributes are ignored. */
 final class AnnotationConflicts {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AnnotationConflicts.class);
     private static final TransactionId ANY_SAGA = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
     private final Set<Conflict> found = new LinkedHashSet<>();
-
-    /** Only a warning, because milliseconds may be intended. */
-    private final Set<Conflict> unitless = new LinkedHashSet<>();
 
     private final Set<String> withoutLocalTransaction = new TreeSet<>();
     private final LocalTransactionCheck localTransactions;
@@ -66,6 +60,10 @@ final class AnnotationConflicts {
             addFailureOf(location, () -> ResumeExpression.parse(method, annotation.resume()));
             // The definition of a lazy bean may name a supertype, which lacks the annotations of the bean's class.
             if ((exact || method.isDefault()) && !ReflectionUtils.isObjectMethod(method)) {
+                localTransactions
+                        .findRuleConflicts(method, type, annotation)
+                        .forEach(problem ->
+                                found.add(new Conflict(ClassUtils.getQualifiedMethodName(method, type), problem)));
                 localTransactions.check(method, type, annotation).ifPresent(withoutLocalTransaction::add);
             }
             // The expressions of a class need not fit its setters, or other methods that no caller uses.
@@ -88,10 +86,6 @@ final class AnnotationConflicts {
     }
 
     void report() {
-        unitless.forEach(duration -> LOG.warn(
-                "A duration in a @GlobalTransactional has no unit, at={}, problem={}",
-                duration.location,
-                duration.problem));
         if (!found.isEmpty()) {
             throw failure();
         }
@@ -125,7 +119,7 @@ final class AnnotationConflicts {
 
     private void checkUnit(String location, String attribute, String value) {
         if (value.matches("\\+?0*[1-9][0-9]*")) {
-            unitless.add(new Conflict(
+            found.add(new Conflict(
                     location,
                     attribute + " = \"" + value + "\" means " + value + " milliseconds. Write " + value
                             + "s for seconds or " + value + "ms for milliseconds"));

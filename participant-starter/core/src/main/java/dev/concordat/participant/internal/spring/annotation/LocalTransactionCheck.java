@@ -5,7 +5,6 @@ import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties.Mode;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
 import dev.concordat.participant.internal.transaction.demarcation.RollbackRules;
@@ -15,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -34,7 +31,6 @@ import org.springframework.util.ClassUtils;
  */
 final class LocalTransactionCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LocalTransactionCheck.class);
     private static final String JPA_FACTORY = "jakarta.persistence.EntityManagerFactory";
     private static final String REMEDY =
             "Add @Transactional beside @GlobalTransactional. If the method only calls other services"
@@ -49,9 +45,6 @@ final class LocalTransactionCheck {
     private final ApplicationRules localRules;
     private final Mode mode;
 
-    /** A lazy bean is checked twice, and several beans can share a method. */
-    private final WarnOnce logged = new WarnOnce();
-
     LocalTransactionCheck(ListableBeanFactory beans, Environment environment) {
         this.beans = beans;
         this.localRules = new ApplicationRules(() ->
@@ -59,17 +52,13 @@ final class LocalTransactionCheck {
         this.mode = MissingTransactionalProperties.read(environment).missingTransactional();
     }
 
-    /** Warns of differing rollback rules, and returns the problem for {@link #report} if the method would lose JPA changes. */
+    /** Returns the problem for {@link #report} if the method would lose JPA changes. */
     Optional<String> check(Method method, Class<?> type, GlobalTransactional global) {
-        if (global.snapshot().length > 0 || OptionRules.excludesTransactions(global.propagation())) {
+        if (!canWrite(global)) {
             return Optional.empty();
         }
         String location = ClassUtils.getQualifiedMethodName(method, type);
         List<TransactionAttribute> local = localRules.find(method, type);
-        RollbackRules.noRollbackRules(local)
-                .map(RollbackRuleAttribute::getExceptionName)
-                .filter(exception -> abortsOn(exception, global, type))
-                .forEach(exception -> warnOfLocalRule(location, exception));
         if (mode == Mode.ALLOW
                 || !isConversation(global)
                 || isDeliberate(method)
@@ -93,21 +82,35 @@ final class LocalTransactionCheck {
         }
     }
 
-    private void warnOfLocalRule(String location, String exception) {
-        if (logged.tryAcquire(location + " " + exception)) {
-            LOG.warn(
-                    "Only the @Transactional of a method has noRollbackFor, so that exception still aborts the global transaction."
-                            + " List it in the noRollbackFor of @GlobalTransactional too, at={}, exception={}",
-                    location,
-                    exception);
+    /** Describes each exception after which the local transaction commits, but the global one would discard that work. */
+    List<String> findRuleConflicts(Method method, Class<?> type, GlobalTransactional global) {
+        if (!canWrite(global)) {
+            return List.of();
         }
+        // An application-wide default is not the method's own request.
+        List<RollbackRuleAttribute> defaults =
+                RollbackRules.noRollbackRules(localRules.defaults()).toList();
+        return RollbackRules.noRollbackRules(localRules.find(method, type))
+                .filter(rule -> !defaults.contains(rule))
+                .map(RollbackRuleAttribute::getExceptionName)
+                .filter(exception -> abortsOn(exception, global, type))
+                .map(exception -> "Only its @Transactional lists " + exception
+                        + " in noRollbackFor, so that exception would abort the global transaction and undo the"
+                        + " method's writes. List it in the noRollbackFor of @GlobalTransactional too, or in its"
+                        + " rollbackFor if it should abort")
+                .toList();
+    }
+
+    private static boolean canWrite(GlobalTransactional global) {
+        return global.snapshot().length == 0 && !OptionRules.excludesTransactions(global.propagation());
     }
 
     /** {@code exception} is a class name, or a part of one. A {@code rollbackFor} of that very class is deliberate. */
     private boolean abortsOn(String exception, GlobalTransactional global, Class<?> owner) {
         if (!ClassUtils.isPresent(exception, owner.getClassLoader())) {
-            return Stream.of(global.noRollbackFor())
-                    .noneMatch(rule -> rule.getName().contains(exception) || rule.isAssignableFrom(Exception.class));
+            return !covers(global.noRollbackFor(), Exception.class)
+                    && Stream.concat(Stream.of(global.noRollbackFor()), Stream.of(global.rollbackFor()))
+                            .noneMatch(rule -> rule.getName().contains(exception));
         }
         Class<?> thrown = ClassUtils.resolveClassName(exception, owner.getClassLoader());
         return !covers(global.noRollbackFor(), thrown)

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CommitsAfterExceptions;
 import dev.concordat.participant.internal.transaction.context.Overloads;
@@ -10,8 +11,6 @@ import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -34,8 +33,6 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * It also adds {@link Overloads}, {@link CommitsAfterExceptions} and {@link MandatoryAttributeSource}.
  */
 public final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
-
-    private static final Logger LOG = LoggerFactory.getLogger(RequiresNewPostProcessor.class);
 
     @Override
     public int getOrder() {
@@ -78,17 +75,19 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
     }
 
     private void surround(Advised advised, String name, TransactionAttributeSource source, int position) {
+        RequiresNewPointcut pointcut = new RequiresNewPointcut(source);
         if (advised.isFrozen()) {
-            LOG.warn(
-                    "A bean has a frozen proxy, so its REQUIRES_NEW methods join the"
-                            + " global transaction unless they are called inside another local"
-                            + " transaction. Do not set 'frozen' on the proxy, bean={}",
-                    name);
+            Class<?> type = advised.getTargetClass();
+            if (type != null && AopUtils.canApply(pointcut, type)) {
+                throw new InvalidSettingException(
+                        "The bean '" + name + "' has a frozen proxy, so its REQUIRES_NEW methods would join a global"
+                                + " transaction, and an abort would undo their writes.",
+                        "Do not set 'frozen' on the proxy, or move those methods to another bean.");
+            }
             return;
         }
         CommitsAfterExceptions commits = new CommitsAfterExceptions(source);
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(commits, commits));
-        RequiresNewPointcut pointcut = new RequiresNewPointcut(source);
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new ClearingInterceptor()));
         advised.addAdvisor(position, new DefaultPointcutAdvisor(pointcut, new MarkingInterceptor()));
         Overloads overloads = new Overloads();

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.spring.annotation;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactional;
@@ -10,20 +9,16 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-@ExtendWith(OutputCaptureExtension.class)
 class AnnotationConflictsTest {
 
     interface Declarations {
@@ -204,21 +199,22 @@ class AnnotationConflictsTest {
     interface Unitless {
         @GlobalTransactional(locks = "'a'", lockWait = "5", awaitCompletion = "2")
         void bare();
+    }
 
+    interface WithUnits {
         @GlobalTransactional(timeout = "30ms", awaitCompletion = "0")
         void clear();
     }
 
     @Test
-    void onlyWarnsOfADurationWithoutAUnit(CapturedOutput output) {
-        start(Unitless.class);
+    void rejectsADurationWithoutAUnit() {
+        start(WithUnits.class);
 
-        assertThat(output.getAll())
-                .contains(
+        assertThatThrownBy(() -> start(Unitless.class))
+                .hasMessageContainingAll(
                         "timeout = \"30\" means 30 milliseconds",
                         "lockWait = \"5\" means 5 milliseconds",
-                        "awaitCompletion = \"2\" means 2 milliseconds")
-                .doesNotContain("Unitless.clear");
+                        "awaitCompletion = \"2\" means 2 milliseconds");
     }
 
     private static void start(Class<?> lazyBean) {

@@ -10,14 +10,11 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Transactional.TxType;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
@@ -25,7 +22,6 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-@ExtendWith(OutputCaptureExtension.class)
 class LocalTransactionCheckTest {
 
     private static final String MODE = "concordat.participant.missing-transactional=";
@@ -142,6 +138,13 @@ class LocalTransactionCheckTest {
 
         @GlobalTransactional(noRollbackFor = IOException.class)
         public void other() {}
+    }
+
+    @Transactional(noRollbackFor = IllegalStateException.class)
+    static class AgreeingRules {
+        @GlobalTransactional(rollbackFor = IllegalStateException.class)
+        @Transactional(noRollbackForClassName = "IllegalState")
+        public void fineByChoiceOfName() {}
 
         @GlobalTransactional(noRollbackFor = RuntimeException.class)
         public void fineBySuperclass() {}
@@ -221,12 +224,21 @@ class LocalTransactionCheckTest {
     }
 
     @Test
-    void warnsIfOnlyTheLocalAnnotationToleratesAnException(CapturedOutput output) {
-        assertStarts(withoutJpa.withBean(Rules.class));
+    void rejectsAnExceptionThatOnlyTheLocalAnnotationTolerates() {
+        withoutJpa.withBean(Rules.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll(
+                        "Rules.inherited ",
+                        "Rules.checked ",
+                        "Rules.byName ",
+                        "Rules.jakarta ",
+                        "Rules.other ",
+                        "lists java.io.IOException in noRollbackFor"));
+    }
 
-        assertThat(output)
-                .contains("Rules.inherited,", "Rules.checked,", "Rules.byName,", "Rules.jakarta,", "Rules.other,")
-                .doesNotContain("Rules.fineBySuperclass,", "Rules.fineByChoice,", "Rules.fineByName,");
+    @Test
+    void acceptsAnExceptionThatBothAnnotationsList() {
+        assertStarts(withoutJpa.withBean(AgreeingRules.class));
     }
 
     private static void assertStarts(ApplicationContextRunner runner) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.spring.annotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -14,16 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
 import org.springframework.transaction.interceptor.NameMatchTransactionAttributeSource;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
@@ -33,7 +32,6 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * Tests that a transaction declared as REQUIRES_NEW, by any means, is recognized while it begins, and that no other
  * transaction is.
  */
-@ExtendWith(OutputCaptureExtension.class)
 class RequiresNewPostProcessorTest {
 
     private final RequiresNewPostProcessor processor = new RequiresNewPostProcessor();
@@ -168,13 +166,20 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void frozenProxyIsReported(CapturedOutput output) {
+    void frozenProxyIsRejected() {
         ProxyFactory factory = factory(new Annotated(), new AnnotationTransactionAttributeSource());
         factory.setFrozen(true);
         Work work = (Work) factory.getProxy();
 
-        assertThat(processed(work)).isSameAs(work);
+        assertThatThrownBy(() -> processed(work)).hasMessageContainingAll("'work' has a frozen proxy", "REQUIRES_NEW");
+    }
 
-        assertThat(output).contains("Do not set 'frozen' on the proxy, bean=work");
+    @Test
+    void frozenProxyWithoutARequiresNewMethodIsAccepted() {
+        ProxyFactory factory = factory(new Annotated(), new MatchAlwaysTransactionAttributeSource());
+        factory.setFrozen(true);
+        Work work = (Work) factory.getProxy();
+
+        assertThat(processed(work)).isSameAs(work);
     }
 }
