@@ -19,6 +19,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -112,6 +113,11 @@ class CalleeIT {
             notes.write("independent log");
         }
 
+        @GlobalTransactional(propagation = Propagation.SUPPORTS)
+        public void writeFallback() {
+            notes.write("fallback");
+        }
+
         @Transactional(isolation = Isolation.SERIALIZABLE)
         public void writeIfEmpty() {
             notes.write("after " + notes.read().size());
@@ -179,8 +185,18 @@ class CalleeIT {
 
         @ExceptionHandler
         ResponseEntity<String> onUnsupported(UnsupportedOperationException unsupported) {
-            notes.write("joined log");
-            cards.logIndependently();
+            switch (String.valueOf(unsupported.getMessage())) {
+                case "logging" -> notes.write("joined log");
+                case "logging-in-a-task" ->
+                    CompletableFuture.runAsync(GlobalTransactionContext.wrap(() -> notes.write("joined log")))
+                            .join();
+                case "logging-independently" -> cards.logIndependently();
+                case "falling-back" -> {
+                    cards.writeFallback();
+                    return ResponseEntity.ok("replaced");
+                }
+                default -> notes.read();
+            }
             return ResponseEntity.badRequest().build();
         }
     }
@@ -236,12 +252,34 @@ class CalleeIT {
         assertThat(response.headers().firstValue(AbortHeader.NAME)).isEmpty();
     }
 
-    @Test
-    void exceptionHandlersRowSurvivesOnlyOutsideTheGlobalTransaction() throws Exception {
-        assertThat(call("unknown").statusCode()).isEqualTo(400);
+    @ParameterizedTest
+    @ValueSource(strings = {"logging", "logging-in-a-task"})
+    void exceptionHandlersUndeclaredWriteIsRefused(String operation) {
+        HttpResponse<String> response = call(operation);
+
+        assertThat(response.headers().map().toString()).contains("@ExceptionHandler", "NOT_SUPPORTED");
+        assertThat(bank.notes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"logging-independently", "only-reading"})
+    void exceptionHandlerMayReadAndWriteIndependently(String operation) {
+        HttpResponse<String> response = call(operation);
         order("abort");
 
-        assertThat(bank.notes()).containsExactly("independent log");
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.headers().map().toString()).doesNotContain("@ExceptionHandler");
+        assertThat(bank.notes()).isEqualTo(operation.equals("only-reading") ? List.of() : List.of("independent log"));
+    }
+
+    @Test
+    void exceptionHandlersDeclaredWriteJoins() {
+        assertThat(call("falling-back").statusCode()).isEqualTo(200);
+        order("prepare");
+        assertThat(bank.notes()).isEmpty();
+        order("commit");
+
+        assertThat(bank.notes()).containsExactly("fallback");
     }
 
     @Test

@@ -1,32 +1,29 @@
 package dev.concordat.participant.statements;
 
 import static dev.concordat.participant.statements.StatementsService.add;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.PrepareMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the writes of a {@link TransactionSynchronization} whose local transaction has rolled back. */
-@ExtendWith(OutputCaptureExtension.class)
 abstract class AfterRollbackContract {
-
-    private static final String WARNING = "writes after a rollback";
 
     private final StatementsService service;
 
@@ -60,12 +57,11 @@ abstract class AfterRollbackContract {
 
     @ParameterizedTest
     @ValueSource(classes = {JdbcTransactionManager.class, JpaTransactionManager.class})
-    void rowSurvivesTheAbort(Class<? extends PlatformTransactionManager> manager, CapturedOutput output) {
+    void rowSurvivesTheAbort(Class<? extends PlatformTransactionManager> manager) {
         assertThatThrownBy(() -> service.global(() -> failIn(new TransactionTemplate(service.bean(manager)))))
                 .hasMessage("sold out");
 
         assertThat(service.committed("main")).containsExactly("failure");
-        assertThat(output).doesNotContain(WARNING);
     }
 
     @ParameterizedTest
@@ -96,14 +92,35 @@ abstract class AfterRollbackContract {
     }
 
     @Test
-    void rowThatCouldWaitForEarlierWorkJoinsWithAWarning(CapturedOutput output) throws Exception {
+    void rowThatCouldWaitForEarlierWorkIsRefused() throws Exception {
         Caller caller = service.new Caller();
         caller.call(() -> add(service.jdbc, "earlier"));
 
-        assertThatThrownBy(() -> caller.call(() -> failIn(service.local))).hasMessage("sold out");
-        caller.commit();
+        BranchRegistry call = caller.call(
+                () -> assertThatThrownBy(() -> failIn(service.local)).hasMessage("sold out"));
 
-        assertThat(service.committed("main")).containsExactly("earlier");
-        assertThat(output).containsOnlyOnce(WARNING).contains("AFTER_ROLLBACK");
+        assertThat(call.rollbackCause().orElseThrow().detail()).contains("writes after a rollback", "AFTER_ROLLBACK");
+        assertThat(service.committed("main")).isEmpty();
+    }
+
+    @Test
+    void rowInANewTransactionSurvivesDespiteEarlierWork() throws Exception {
+        TransactionTemplate requiresNew =
+                new TransactionTemplate(requireNonNull(service.local.getTransactionManager()));
+        requiresNew.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        Caller caller = service.new Caller();
+        caller.call(() -> add(service.jdbc, "earlier"));
+
+        caller.call(() -> service.local.executeWithoutResult(status -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                    requiresNew.executeWithoutResult(inner -> add(service.jdbc, "failure"));
+                }
+            });
+            status.setRollbackOnly();
+        }));
+
+        assertThat(service.committed("main")).containsExactly("failure");
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.capture;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ErrorHandling;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.Guards;
@@ -82,6 +83,9 @@ public final class Outbox {
     /** Like {@link #send}, but adds none of the messages if one is rejected. */
     public List<Message> sendAll(List<Encoder> encoders) {
         BranchScope scope = BranchScope.current().orElseThrow();
+        if (ErrorHandling.refusesWritesIn(scope)) {
+            throw refusal(ErrorHandling.REFUSAL);
+        }
         List<Message> messages =
                 encoders.stream().map(encoder -> encode(scope, encoder)).toList();
         LocalMessages local = localMessages(scope);

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.servlet;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ErrorHandling;
 import dev.concordat.participant.internal.transaction.context.ServedDuringShutdown;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
@@ -48,7 +49,7 @@ public final class BranchContextFilter implements Filter {
     /** The request attribute that keeps a forward from opening its request again. */
     private static final String OPENED = BranchContextFilter.class.getName() + ".opened";
 
-    /** The request attribute that is set while a dispatch is inside this filter. */
+    /** The request attribute that holds the scope while a dispatch is inside this filter. */
     private static final String RUNNING = BranchContextFilter.class.getName() + ".running";
 
     private final IncomingCalls calls;
@@ -78,6 +79,13 @@ public final class BranchContextFilter implements Filter {
     /** Whether the request was made during a global transaction, enlisted or not. */
     static boolean isInTransaction(HttpServletRequest request) {
         return request.getHeader(TransactionHeader.NAME) != null || request.getHeader(ReadOnlyHeader.NAME) != null;
+    }
+
+    /** Records that the controller has thrown, if this filter runs the request in a scope. */
+    static void onHandlerException(HttpServletRequest request) {
+        if (request.getAttribute(RUNNING) instanceof BranchScope scope) {
+            ErrorHandling.begin(scope);
+        }
     }
 
     @Override
@@ -196,8 +204,8 @@ public final class BranchContextFilter implements Filter {
             throws ServletException, IOException {
         BranchScope.Binding binding = response.scope().bind();
         boolean returned = false;
-        request.setAttribute(RUNNING, true);
-        try {
+        request.setAttribute(RUNNING, response.scope());
+        try (BranchScope.Binding dispatch = ErrorHandling.openDispatch()) {
             WebAsyncUtils.getAsyncManager(request)
                     .registerCallableInterceptor(BranchContextFilter.class, new ScopedCallable(response.call()));
             chain.doFilter(request, chainResponse);

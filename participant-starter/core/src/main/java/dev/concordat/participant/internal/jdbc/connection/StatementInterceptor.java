@@ -9,7 +9,9 @@ import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ErrorHandling;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
+import dev.concordat.participant.internal.transaction.guard.Guards;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -159,7 +161,6 @@ final class StatementInterceptor {
         }
         current.afterStatement();
         transaction.requireSameSession(current);
-        unenlisted.warnIfAfterRollback(written, lastSql);
         boolean onlyInserts =
                 written && lastSql != null && guard.rules().traits(lastSql).onlyInserts();
         current.scope().statements().record(lastSql, written, onlyInserts);
@@ -168,6 +169,19 @@ final class StatementInterceptor {
             LocalTransactions.innermost().ifPresent(LocalTransactions.LocalTransaction::markWritten);
         }
         transaction.requireStillOpen(current, before);
+        refuseRecordOfFailure(current.scope(), written);
+    }
+
+    /** Refuses a write that reacts to a failure, and that the branch would undo together with the failed work. */
+    private void refuseRecordOfFailure(BranchScope scope, boolean written) throws SQLException {
+        boolean afterRollback = LocalTransactions.isAfterRollback();
+        if ((afterRollback || ErrorHandling.refusesWritesIn(scope))
+                // An INSERT that returns rows has no update count.
+                && (written || (lastSql != null && rules().traits(lastSql).onlyInserts()))) {
+            throw afterRollback
+                    ? Refusals.writeAfterRollback(scope.transaction())
+                    : Guards.refuse(scope.transaction(), ErrorHandling.REFUSAL);
+        }
     }
 
     /** Called after a statement has failed; returns the exception to throw. */

@@ -152,6 +152,21 @@ public final class Refusals {
                         + " not have. Use SET LOCAL in each local transaction, or use prepare = ON_RETURN");
     }
 
+    public static BranchRefusedException staleQuery(TransactionId transaction) {
+        return Guards.refuse(
+                transaction,
+                "a query without a local transaction would miss the writes of its conversation. Add"
+                        + " @Transactional(readOnly = true), or read only committed rows in " + OptOut.METHOD);
+    }
+
+    public static BranchRefusedException writeAfterRollback(TransactionId transaction) {
+        return Guards.refuse(
+                transaction,
+                "a TransactionSynchronization writes after a rollback while its global transaction has other work in"
+                        + " this service, so an abort or a failed call would undo the write. Write in a"
+                        + " @TransactionalEventListener(phase = AFTER_ROLLBACK), or with REQUIRES_NEW");
+    }
+
     public static BranchRefusedException branchAlreadyEnded(BranchKey key, @Nullable SQLException cause) {
         return Guards.refuse(
                 key.transaction(), "branch " + key.branch() + " has already ended; this work came too late", cause);

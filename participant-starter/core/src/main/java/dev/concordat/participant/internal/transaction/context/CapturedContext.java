@@ -31,6 +31,7 @@ public final class CapturedContext {
     private final BranchScope scope;
     private final String callSite;
     private final TaskResult result;
+    private final boolean fromErrorHandling;
     private final Set<LocalTransactions.LocalTransaction> enclosingTransactions =
             EnclosingTransactions.ofSubmittersAndThread();
     private final @Nullable CapturedContext parent = ThreadBinding.currentTask();
@@ -43,6 +44,7 @@ public final class CapturedContext {
         this.result = new TaskResult(delivery);
         this.scope = scope;
         this.callSite = callSite;
+        this.fromErrorHandling = ErrorHandling.refusesWritesIn(scope);
         if (!scope.tasks().add(this)) {
             state.set(State.FINISHED);
         }
@@ -82,6 +84,10 @@ public final class CapturedContext {
 
     Set<LocalTransactions.LocalTransaction> enclosingTransactions() {
         return enclosingTransactions;
+    }
+
+    boolean isFromErrorHandlingIn(BranchScope other) {
+        return fromErrorHandling && scope.equals(other);
     }
 
     /** Watches the task's future, to detect that the application cancels or completes it. */

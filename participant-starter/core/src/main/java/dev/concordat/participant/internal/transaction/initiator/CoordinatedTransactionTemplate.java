@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.ErrorHandling;
 import dev.concordat.participant.internal.transaction.context.MissedWork;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
@@ -241,7 +242,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         for (TransactionFeature feature : features) {
             work = feature.join(rules.options(), scope, work);
         }
-        try {
+        try (BranchScope.Binding declared = ErrorHandling.allowWrites(scope)) {
             return work.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             if (rules.aborts(scope, thrown)) {
