@@ -654,32 +654,30 @@ class ThreadsIT {
         }
 
         @Test
-        void sagaWarnsOncePerCallSiteWhenItCommitsWithoutPartOfItsWork(CapturedOutput output) {
+        void sagaAbortsIfPartOfItsWorkIsMissing() {
             RestClient client = matrix.bean(RestClient.Builder.class).build();
             GlobalSteps.Early early = matrix.create(GlobalSteps.Early.class);
-
-            for (int i = 0; i < 2; i++) {
-                early.saga(() -> {
-                    assertThatThrownBy(() ->
-                            client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
-                    var unusedFailure = around.async(() ->
-                            client.post().uri(matrix.url("/missing")).retrieve().toBodilessEntity());
-                    OpenTasks tasks = BranchScope.current().orElseThrow().tasks();
-                    var unusedResult = around.async(() -> {
-                        Awaitility.await().pollInSameThread().until(tasks::hasMethodReturned);
-                        ledger.write("late");
-                    });
+            Runnable caughtRefusal = () -> assertThatThrownBy(
+                    () -> client.post().uri(matrix.url("/bare/b")).retrieve().toBodilessEntity());
+            Runnable unreadFailure = () -> {
+                var unused = around.async(() ->
+                        client.post().uri(matrix.url("/missing")).retrieve().toBodilessEntity());
+            };
+            Runnable abandonedWrite = () -> {
+                OpenTasks tasks = BranchScope.current().orElseThrow().tasks();
+                var unused = around.async(() -> {
+                    Awaitility.await().pollInSameThread().until(tasks::hasMethodReturned);
+                    ledger.write("late");
                 });
+            };
+
+            for (Runnable mistake : List.of(caughtRefusal, unreadFailure, abandonedWrite)) {
+                assertThatThrownBy(() -> early.saga(mistake)).isInstanceOf(GlobalTransactionAbortedException.class);
+                assertThat(matrix.settledRows()).isEmpty();
             }
 
-            assertThat(matrix.settledRows()).containsExactly("late", "late");
-            assertThat(output.getAll()
-                            .lines()
-                            .filter(line -> line.contains("commits although part of its work is missing")))
-                    .hasSize(3)
-                    .anyMatch(line -> line.contains("work was refused"))
-                    .anyMatch(line -> line.contains("a task failed"))
-                    .anyMatch(line -> line.contains("a writing task was abandoned"));
+            early.saga(() -> around.async(() -> ledger.write("awaited")).join());
+            assertThat(matrix.settledRows()).containsExactly("awaited");
         }
 
         @Test

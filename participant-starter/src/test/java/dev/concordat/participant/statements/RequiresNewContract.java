@@ -19,15 +19,11 @@ import dev.concordat.participant.statements.StatementsService.Methods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DuplicateKeyException;
 
 /** Tests {@code concordat.participant.requires-new}. */
-@ExtendWith(OutputCaptureExtension.class)
 abstract class RequiresNewContract {
 
     private final StatementsService service;
@@ -133,15 +129,15 @@ abstract class RequiresNewContract {
     }
 
     @Test
-    void withoutAChoiceASagaWarnsOnce(CapturedOutput output) throws Exception {
-        callInSaga(() -> methods.audit(() -> names(service.jdbc)));
-        assertThat(output).doesNotContain("concordat.participant.requires-new");
+    void withoutAChoiceASagaIsRefusedToo() throws Exception {
+        callInSaga(() -> methods.audit(() -> assertThat(names(service.jdbc)).isEmpty()));
 
-        callInSaga(() -> methods.audit(() -> add(service.jdbc, "joined")));
-        callInSaga(() ->
-                service.local.executeWithoutResult(status -> methods.audit(() -> add(service.jdbc, "independent"))));
-
-        assertThat(output).containsOnlyOnce("concordat.participant.requires-new");
-        assertThat(service.committed("main")).containsExactly("independent");
+        assertThatThrownBy(() -> callInSaga(() -> methods.audit(() -> add(service.jdbc, "outermost"))))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("requires-new=independent");
+        assertThatThrownBy(() -> callInSaga(() ->
+                        service.local.executeWithoutResult(status -> methods.audit(() -> add(service.jdbc, "inner")))))
+                .isInstanceOf(BranchRefusedException.class);
+        assertThat(service.committed("main")).isEmpty();
     }
 }

@@ -14,11 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -27,7 +24,6 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that a conversation runs each statement in the schema and at the isolation level that the application has chosen. */
-@ExtendWith(OutputCaptureExtension.class)
 abstract class RoutingContract {
 
     private final StatementsService service;
@@ -220,28 +216,32 @@ abstract class RoutingContract {
     }
 
     @Test
-    void strongerIsolationIsLoggedInASaga(CapturedOutput output) throws Exception {
+    void sagasQueryNeedsALocalTransactionOnceItsDatabaseHoldsWork() throws Exception {
         Caller saga = service.new Caller(TestRules.SAGA_CONVERSATION);
+        saga.call(() -> assertThat(names(service.jdbc)).isEmpty());
         saga.call(() -> addInTransaction("main", "main", "a"));
-        saga.call(() -> addInTransaction("main", "main", "b"));
-        assertThat(output).doesNotContain("weaker isolation level");
+        saga.call(() -> service.local.executeWithoutResult(
+                status -> assertThat(names(service.jdbc)).containsExactly("a")));
 
-        saga.call(() -> logSerializably("c"));
-
-        assertThat(output).contains("weaker isolation level", "requested=SERIALIZABLE");
+        assertThatThrownBy(() -> saga.call(() -> names(service.jdbc)))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("would miss the writes of its conversation");
     }
 
-    /** A call site is logged once, so each product has its own. */
-    private void logSerializably(String name) {
-        TransactionTemplate serializable = service.local("main");
-        serializable.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
-        if (service.postgres) {
-            serializable.executeWithoutResult(
-                    status -> service.jdbc.queryForList("select id from item where name = ?", name));
-        } else {
-            serializable.executeWithoutResult(
-                    status -> service.jdbc.queryForList("select 1 from item where name = ?", name));
-        }
+    @Test
+    void strongerIsolationIsRefusedInASagaUnlessItComesFirst() throws Exception {
+        Caller saga = service.new Caller(TestRules.SAGA_CONVERSATION);
+        saga.call(() -> addInTransaction("main", "main", "a"));
+        assertThatThrownBy(() -> saga.call(() -> addSerializably("b")))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("isolation level SERIALIZABLE");
+        service.clear();
+
+        Caller declared = service.new Caller(TestRules.SAGA_CONVERSATION);
+        declared.call(() -> addSerializably("c"));
+        declared.call(() -> addSerializably("d"));
+        declared.commit();
+        assertThat(service.committed("main")).containsExactly("c", "d");
     }
 
     @Test

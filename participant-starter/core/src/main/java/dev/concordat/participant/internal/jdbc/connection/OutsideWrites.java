@@ -43,7 +43,6 @@ public final class OutsideWrites {
     private final Mode mode;
     private final CallSites sites;
     private final ContextlessWork contextless;
-    private final TransactionWarnings transactionWarnings;
     private final WarnOnce warned;
     private final WarnOnce hourlyWarnings;
     private final ExpiringCache<String, Long> commitCounts;
@@ -54,7 +53,6 @@ public final class OutsideWrites {
         this.contextless = contextless;
         this.mode = mode;
         this.sites = sites;
-        this.transactionWarnings = new TransactionWarnings(sites, nanos);
         this.warned = new WarnOnce(nanos);
         this.hourlyWarnings = new WarnOnce(Duration.ofHours(1), nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
@@ -67,11 +65,6 @@ public final class OutsideWrites {
 
     ContextlessWork contextless() {
         return contextless;
-    }
-
-    /** Returns the warnings about work inside a global transaction, which name call sites in the same way. */
-    TransactionWarnings transactionWarnings() {
-        return transactionWarnings;
     }
 
     /** Whether the session has to be read-only. */

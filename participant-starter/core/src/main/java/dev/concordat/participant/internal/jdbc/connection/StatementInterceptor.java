@@ -152,7 +152,6 @@ final class StatementInterceptor {
     /** Called after a statement has succeeded. */
     void onSuccess(DriverView.State before, boolean written) throws SQLException {
         target.variables().onSuccess();
-        unenlisted.warnOfRequiresNew(written, lastSql);
         LocalBranch current = transaction.branch();
         if (current == null) {
             transaction.snapshot().onStatementSuccess();

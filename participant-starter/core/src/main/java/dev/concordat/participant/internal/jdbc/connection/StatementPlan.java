@@ -51,6 +51,8 @@ final class StatementPlan {
         REFUSED_HELD_ELSEWHERE,
         REFUSED_FOREIGN_BRANCH,
         REFUSED_SESSION_CHANGE,
+        /** The query cannot join the held transaction, and would miss its writes. */
+        REFUSED_STALE_QUERY,
         REFUSED_UNWRAP
     }
 
@@ -195,9 +197,10 @@ final class StatementPlan {
             return Placement.PLAIN;
         }
         if (is(Fact.AUTO_COMMIT)) {
-            return is(Fact.LIBRARY_CALLER) || is(Fact.AFTER_ROLLBACK)
-                    ? Placement.INDEPENDENT_STATEMENT
-                    : Placement.GUARDED_STATEMENT;
+            if (is(Fact.LIBRARY_CALLER) || is(Fact.AFTER_ROLLBACK)) {
+                return Placement.INDEPENDENT_STATEMENT;
+            }
+            return missesHeldWrites() ? Placement.REFUSED_STALE_QUERY : Placement.GUARDED_STATEMENT;
         }
         if (is(Fact.INDEPENDENT_WORK) || is(Fact.AFTER_ROLLBACK)) {
             return Placement.INDEPENDENT_TRANSACTION;
@@ -211,6 +214,15 @@ final class StatementPlan {
         return is(Fact.CONVERSATION) && (is(Fact.HELD) || holdsWrites() || holdsReads())
                 ? Placement.HELD_TRANSACTION
                 : Placement.EARLY_BRANCH;
+    }
+
+    private boolean missesHeldWrites() throws SQLException {
+        return operation == Operation.EXECUTE
+                && is(Fact.CONVERSATION)
+                && !is(Fact.JOINS_STATEMENTS)
+                && is(Fact.HELD)
+                && is(Fact.QUERY)
+                && !is(Fact.INDEPENDENT_WORK);
     }
 
     private boolean holdsWrites() throws SQLException {

@@ -168,6 +168,7 @@ final class StatementRouter {
             case REFUSED_HELD_ELSEWHERE -> throw enlistment.undecidedWork().heldElsewhere(facts.scope());
             case REFUSED_SESSION_CHANGE ->
                 throw Refusals.autoCommitSessionChange(facts.scope().transaction());
+            case REFUSED_STALE_QUERY -> throw Refusals.staleQuery(facts.scope().transaction());
             case REFUSED_UNWRAP ->
                 throw Refusals.unwrapInConversation(facts.scope().transaction());
         };

@@ -64,10 +64,6 @@ final class UnenlistedWork {
         return enlistment.outsideWrites().contextless();
     }
 
-    private TransactionWarnings warnings() {
-        return enlistment.outsideWrites().transactionWarnings();
-    }
-
     private boolean isContextless() {
         if (!contextlessWork().isPossible()) {
             return false;
@@ -89,11 +85,6 @@ final class UnenlistedWork {
     /** Prevents an auto-commit statement in a global transaction from writing; {@code sql} is its text, if known. */
     void guardAutoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
         autoCommitScope = scope;
-        if (sql != null
-                && !scope.rules().joinsEveryStatement()
-                && enlistment.undecidedWork().isHeld(scope)) {
-            warnings().onStatementOutsideConversation();
-        }
         if (sql != null) {
             guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
         }
@@ -109,24 +100,6 @@ final class UnenlistedWork {
             throw Guards.WRITES.rejectWrite(scope, "a statement tried to leave the read-only transaction", null);
         }
         guard.enableForTransaction(!wasWritable);
-    }
-
-    /** Logs a write in a {@code REQUIRES_NEW} transaction, whether or not that is a branch, while its meaning is not chosen. */
-    void warnOfRequiresNew(boolean written, @Nullable String sql) throws SQLException {
-        if (LocalTransactions.currentWrites() == RequiresNew.Writes.LOGGED && seemsToWrite(written, sql)) {
-            warnings().onRequiresNewWrite(LocalTransactions.innermost().orElseThrow());
-        }
-    }
-
-    /** Logs a synchronization's write after a rollback that has joined a branch instead of committing independently. */
-    void warnIfAfterRollback(boolean written, @Nullable String sql) throws SQLException {
-        if (LocalTransactions.isAfterRollback() && seemsToWrite(written, sql)) {
-            warnings().onEnlistedWriteAfterRollback();
-        }
-    }
-
-    private boolean seemsToWrite(boolean written, @Nullable String sql) throws SQLException {
-        return written || (sql != null && !guard.rules().traits(sql).likelyReadOnly());
     }
 
     /** Called after a statement has succeeded; {@code sql} is its text, if known. */

@@ -1,24 +1,15 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import dev.concordat.participant.internal.detection.CallSites;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
-import dev.concordat.participant.internal.support.WarnOnce;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The session of a held transaction, which must suit all work that joins it. Thread-safe. */
 final class HeldSession {
-
-    private static final Logger LOG = LoggerFactory.getLogger(HeldSession.class);
-    private static final CallSites SITES = new CallSites(List.of());
-    private static final WarnOnce WARNED = new WarnOnce();
 
     private final SessionState state;
     private final SessionProfile profile;
@@ -75,15 +66,12 @@ final class HeldSession {
     }
 
     /**
-     * Refuses or logs work that asks for a stronger isolation level. The default of another pool counts as a request, unless
+     * Refuses work that asks for a stronger isolation level. The default of another pool counts as a request, unless
      * the application has chosen the held level.
      */
     void checkIsolation(BranchScope scope, int requested, SessionProfile joining) {
         int level = requested == 0 && profile.isolation() != 0 ? joining.isolation() : requested;
-        if (level <= isolation) {
-            return;
-        }
-        if (scope.rules().refusesStrongerIsolation()) {
+        if (level > isolation) {
             throw Guards.refuse(
                     scope.transaction(),
                     "this work asks for the isolation level " + name(level)
@@ -91,16 +79,6 @@ final class HeldSession {
                             + " this database with " + name(isolation)
                             + ". Declare the stronger level on the first work"
                             + " in the database too, or on the connection pool, or use prepare = ON_RETURN");
-        }
-        String site = SITES.find();
-        if (WARNED.tryAcquire(site)) {
-            LOG.warn(
-                    "A local transaction runs at a weaker isolation level than it asks for, because an earlier call has begun"
-                            + " the conversation. Declare the stronger level on the first call too, or use prepare ="
-                            + " ON_RETURN, requested={}, held={}, at={}",
-                    name(level),
-                    name(isolation),
-                    site);
         }
     }
 

@@ -10,7 +10,7 @@ import org.springframework.core.env.Environment;
  * Local transactions that are declared REQUIRES_NEW.
  *
  * @param requiresNew What a local REQUIRES_NEW transaction does in a global one: independent (it survives an abort) or join.
- *     While unset, its writes are refused, and in a saga logged.
+ *     While unset, its writes are refused.
  */
 @ConfigurationProperties("concordat.participant")
 public record RequiresNewProperties(RequiresNew.@Nullable Mode requiresNew) {

@@ -87,7 +87,9 @@ public final class BranchScope {
         this.deadline = nanos.getAsLong() + timeLeft.toNanos();
         this.timeout = timeLeft;
         this.rules = rules;
-        this.missedWork = new MissedWork(registry, rules);
+        this.missedWork = new MissedWork(
+                registry,
+                () -> rules.singleTransaction() || SagaContext.of(this).isPresent());
         this.holders = new KnownHolders(registry, rules);
         this.tasks = new OpenTasks(registry, missedWork, this::nanosToDeadline);
         registry.setOpenListener(branch -> CapturedContext.onOpen(this, branch));

@@ -11,13 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Handles the work of one scope that was refused, failed or was abandoned while the application may continue. It aborts
- * the transaction if the {@link TransactionRules} require that, and is otherwise logged at the commit. Thread-safe.
+ * the transaction, unless the caller has asked for neither a saga nor the {@link TransactionRules} of a single transaction. Then
+ * it is logged at the commit. Thread-safe.
  */
 public final class MissedWork {
 
@@ -26,13 +28,13 @@ public final class MissedWork {
     private static final CallSites SITES = new CallSites(List.of());
 
     private final BranchRegistry registry;
-    private final TransactionRules rules;
+    private final BooleanSupplier aborts;
     private final Map<String, String> problemsBySite = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable String> refusal = new AtomicReference<>();
 
-    MissedWork(BranchRegistry registry, TransactionRules rules) {
+    MissedWork(BranchRegistry registry, BooleanSupplier aborts) {
         this.registry = registry;
-        this.rules = rules;
+        this.aborts = aborts;
     }
 
     /** Records that the starter has refused work of this thread, here or in a callee, and that a retry would not help. */
@@ -43,11 +45,7 @@ public final class MissedWork {
     /** Also takes the {@link AbortCause#summary}. */
     public void recordRefusal(String message, @Nullable String summary) {
         refusal.compareAndSet(null, message);
-        record(
-                rules.abortsOnRefusal(),
-                new AbortCause(AbortCode.BRANCH_REFUSED, message, summary),
-                SITES.find(),
-                "work was refused");
+        record(new AbortCause(AbortCode.BRANCH_REFUSED, message, summary), SITES.find(), "work was refused");
     }
 
     /** Records a refusal in this thread's scope, if there is one, and returns the exception to throw. */
@@ -64,26 +62,18 @@ public final class MissedWork {
 
     void recordFailedTask(String site, String failure, @Nullable String summary) {
         String detail = "a task that had joined the transaction failed: " + site + ": " + failure;
-        record(
-                rules.requiresTaskResults(),
-                new AbortCause(AbortCode.FAILED_WORK, detail, summary),
-                site,
-                "a task failed");
+        record(new AbortCause(AbortCode.FAILED_WORK, detail, summary), site, "a task failed");
     }
 
     void recordAbandonedTask(String site) {
         String detail = "a task wrote, but its future was cancelled, timed out or was not awaited: " + site
                 + ". Wait for its result before the method returns, or give up atomicity by starting the task in "
                 + OptOut.METHOD;
-        record(
-                rules.requiresTaskResults(),
-                new AbortCause(AbortCode.UNFINISHED_WORK, detail),
-                site,
-                "a writing task was abandoned");
+        record(new AbortCause(AbortCode.UNFINISHED_WORK, detail), site, "a writing task was abandoned");
     }
 
-    private void record(boolean aborts, AbortCause cause, String site, String problem) {
-        if (aborts) {
+    private void record(AbortCause cause, String site, String problem) {
+        if (aborts.getAsBoolean()) {
             registry.setRollbackOnly(cause);
         } else {
             problemsBySite.putIfAbsent(site, problem);

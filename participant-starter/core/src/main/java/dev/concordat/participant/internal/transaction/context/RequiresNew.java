@@ -21,7 +21,6 @@ public final class RequiresNew {
     /** What happens to a write in such a transaction. */
     public enum Writes {
         ALLOWED,
-        LOGGED,
         REFUSED
     }
 
@@ -41,7 +40,7 @@ public final class RequiresNew {
 
     private RequiresNew() {}
 
-    /** Applies the service's settings; {@code independentByDefault} holds while they make no choice. */
+    /** Applies the service's settings; {@code independentByDefault} holds where nothing can be written. */
     static Treatment treatmentIn(BranchScope scope, boolean independentByDefault) {
         Mode mode = scope.policy().requiresNew();
         if (scope.snapshot().isPresent() || (mode == null && scope.isReadOnly())) {
@@ -50,15 +49,10 @@ public final class RequiresNew {
         if (mode != null) {
             return new Treatment(mode == Mode.INDEPENDENT, mode == Mode.JOIN, Writes.ALLOWED);
         }
-        return SagaContext.of(scope).isEmpty()
-                ? new Treatment(true, false, Writes.REFUSED)
-                : new Treatment(independentByDefault, false, Writes.LOGGED);
+        return new Treatment(true, false, Writes.REFUSED);
     }
 
-    /**
-     * Whether a {@code REQUIRES_NEW} method that is called outside a local transaction commits independently. By default, that
-     * of an incoming call does not: the caller has made the call part of its transaction.
-     */
+    /** Whether a {@code REQUIRES_NEW} method that is called outside a local transaction commits independently. */
     public static boolean isIndependentIn(@Nullable BranchScope scope) {
         return scope != null && treatmentIn(scope, !isIncomingCall(scope)).independent();
     }

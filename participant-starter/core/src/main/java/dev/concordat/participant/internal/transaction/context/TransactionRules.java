@@ -21,11 +21,6 @@ public record TransactionRules(boolean singleTransaction, PrepareMode prepareMod
         return joinsEveryStatement();
     }
 
-    /** Whether work is refused, instead of logged, if it asks for a stronger isolation level than the held one. */
-    public boolean refusesStrongerIsolation() {
-        return singleTransaction;
-    }
-
     /** Whether JPA may not store changes of entities if they can have missed the writes of a call back. */
     public boolean refusesStaleEntities() {
         return joinsEveryStatement();
@@ -33,16 +28,6 @@ public record TransactionRules(boolean singleTransaction, PrepareMode prepareMod
 
     /** Whether a checked exception aborts too, unless {@code noRollbackFor} lists it. */
     public boolean abortsOnAnyException() {
-        return singleTransaction;
-    }
-
-    /** Whether work that the starter refuses for a permanent reason aborts, even if the application continues. */
-    public boolean abortsOnRefusal() {
-        return singleTransaction;
-    }
-
-    /** Whether a joined task aborts the transaction if it fails, or if it writes and is abandoned. */
-    public boolean requiresTaskResults() {
         return singleTransaction;
     }
 

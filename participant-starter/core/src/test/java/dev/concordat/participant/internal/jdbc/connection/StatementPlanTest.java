@@ -75,6 +75,10 @@ class StatementPlanTest {
             held   | EXECUTE DIRECT   |                                                              | HELD_TRANSACTION
             held   | CREATE SAVEPOINT | AUTO_COMMIT HELD                                             | UNDECIDED
             held   | EXECUTE UNWRAP   | AUTO_COMMIT HELD                                             | GUARDED_STATEMENT
+            held   | EXECUTE          | AUTO_COMMIT QUERY                                            | GUARDED_STATEMENT
+            held   | EXECUTE          | AUTO_COMMIT QUERY HELD                                       | REFUSED_STALE_QUERY
+            held   | EXECUTE          | AUTO_COMMIT QUERY HELD INDEPENDENT_WORK                      | GUARDED_STATEMENT
+            held   | EXECUTE          | AUTO_COMMIT QUERY HELD LIBRARY_CALLER                        | INDEPENDENT_STATEMENT
             held   | EXECUTE          | DECLARED_READ_ONLY                                           | EARLY_BRANCH
             held   | EXECUTE          | REPLICA                                                      | EARLY_BRANCH
             held   | EXECUTE          | READ_ONLY_ACCOUNT                                            | EARLY_BRANCH

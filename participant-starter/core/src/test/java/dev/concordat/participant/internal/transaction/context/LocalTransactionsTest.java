@@ -152,15 +152,15 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void requiresNewInASagasCallIsIndependentOnlyIfNested() {
+    void requiresNewInASagasCallRefusesWritesUntilItsMeaningIsChosen() {
         BranchScope call = scopeOfCall();
         call.extend(Mockito.mock(SagaContext.class));
         try (BranchScope.Binding bound = call.bind();
                 BranchScope.Binding requests = RequiresNew.mark()) {
             Local entry = begin(manager);
-            assertThat(innermost().isIndependent()).isFalse();
+            assertThat(LocalTransactions.currentWrites()).isEqualTo(RequiresNew.Writes.REFUSED);
             Local inner = begin(manager);
-            assertThat(innermost().isIndependent()).isTrue();
+            assertThat(LocalTransactions.currentWrites()).isEqualTo(RequiresNew.Writes.REFUSED);
             end(manager, inner);
             end(manager, entry);
         }
