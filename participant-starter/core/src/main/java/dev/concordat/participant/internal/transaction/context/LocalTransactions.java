@@ -86,10 +86,15 @@ public final class LocalTransactions implements TransactionExecutionListener {
             this.initialWorkCount = scope == null ? 0 : scope.branches().workCount();
         }
 
-        /** {@code REQUIRES_NEW} is either reported by {@link RequiresNew}, or inferred from a suspended transaction. */
+        /**
+         * {@code REQUIRES_NEW} is either reported by {@link RequiresNew}, or inferred from a transaction that is suspended or is
+         * rolling back. {@code REQUIRED} would have joined that one.
+         */
         private RequiresNew.Treatment chooseTreatment() {
             boolean suspending = stack().stream().anyMatch(this::suspends);
-            if (scope == null || infrastructure || !(suspending || RequiresNew.isRequestedIn(scope))) {
+            if (scope == null
+                    || infrastructure
+                    || !(suspending || RequiresNew.isRequestedIn(scope) || followsRollback())) {
                 return RequiresNew.Treatment.fixed(infrastructure || suspending);
             }
             List<LocalTransaction> ended =
@@ -113,6 +118,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
                     && outer.scope == scope
                     && !outer.completing
                     && !outer.execution.isCompleted();
+        }
+
+        private boolean followsRollback() {
+            return stack().stream().anyMatch(outer -> isInCallbackOf(outer) && !outer.committing);
         }
 
         private boolean isInCallbackOf(LocalTransaction ended) {

@@ -271,7 +271,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void transactionBegunWhileAnotherEndsSuspendsNothing() {
+    void transactionBegunWhileAnotherEndsIsIndependentOnlyAfterARollback() {
         Local committing = begin(manager);
         manager.beforeCommit(committing);
         Local afterCommit = begin(manager);
@@ -279,12 +279,14 @@ class LocalTransactionsTest {
         end(manager, afterCommit);
         manager.afterCommit(committing, null);
 
-        Local rollingBack = begin(manager);
-        manager.beforeRollback(rollingBack);
-        Local afterRollback = begin(manager);
-        assertThat(innermost().isIndependent()).isFalse();
-        end(manager, afterRollback);
-        manager.afterRollback(rollingBack, null);
+        try (BranchScope.Binding bound = scopeOfCall().bind()) {
+            Local rollingBack = begin(manager);
+            manager.beforeRollback(rollingBack);
+            Local afterRollback = begin(manager);
+            assertThat(innermost().isIndependent()).isTrue();
+            end(manager, afterRollback);
+            manager.afterRollback(rollingBack, null);
+        }
     }
 
     @Test
