@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.seata.rm.datasource.DataSourceProxy;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.apache.seata.spring.annotation.GlobalTransactionScanner;
@@ -27,6 +28,7 @@ import org.apache.shardingsphere.driver.jdbc.core.datasource.ShardingSphereDataS
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.amqp.rabbitmq.client.RabbitAmqpTemplate;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -47,7 +49,7 @@ class UnsupportedPartsIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();
     private static final String SHARDED = "shards,shardPool";
-    private static final String OTHERS = "seataProxy,client,target,soap,gateway,orders,seats,scanner";
+    private static final String OTHERS = "seataProxy,client,target,soap,gateway,orders,seats,scanner,amqp,producer";
 
     @AutoClose
     private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
@@ -169,6 +171,16 @@ class UnsupportedPartsIT {
         @Bean
         GlobalTransactionScanner scanner() {
             return new GlobalTransactionScanner();
+        }
+
+        @Bean
+        RabbitAmqpTemplate amqp() {
+            return new RabbitAmqpTemplate();
+        }
+
+        @Bean
+        Producer producer() {
+            return new Producer() {};
         }
 
         private static DataSource connected(DriverManagerDataSource dataSource) {

@@ -40,6 +40,19 @@ public enum UnsupportedPart {
                     "org.springframework.ws.client.core.support.WebServiceGatewaySupport"),
             List.of()),
 
+    MESSAGE_SENDER(
+            "message sender",
+            "The outbox does not support this sender, so its messages are published even if a global transaction aborts."
+                    + " Send through a RabbitTemplate or RocketMQTemplate bean, or from an after-commit listener.",
+            List.of(
+                    "org.springframework.amqp.rabbitmq.client.RabbitAmqpTemplate",
+                    "org.apache.rocketmq.client.apis.producer.Producer",
+                    "org.apache.rocketmq.client.core.RocketMQClientTemplate",
+                    "com.aliyun.openservices.ons.api.Producer",
+                    "com.aliyun.openservices.ons.api.order.OrderProducer",
+                    "com.aliyun.openservices.ons.api.transaction.TransactionProducer"),
+            List.of()),
+
     SEATA_ANNOTATION(
             "Seata's annotation",
             "Concordat ignores Seata's @GlobalTransactional, @GlobalLock and @TwoPhaseBusinessAction. Import"
