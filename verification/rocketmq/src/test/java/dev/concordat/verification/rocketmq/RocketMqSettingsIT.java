@@ -1,6 +1,7 @@
 package dev.concordat.verification.rocketmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
@@ -8,6 +9,7 @@ import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.List;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.AutoClose;
@@ -59,6 +61,16 @@ class RocketMqSettingsIT {
             assertThat(Broker.bodies(Broker.SHARED.receive("orders", all -> !all.isEmpty())))
                     .containsExactly("stored");
         }
+    }
+
+    static final class FinalProducer extends DefaultMQProducer {}
+
+    @Test
+    void producerWhoseSendsCannotBeCheckedStopsTheStart() {
+        String setting = "--spring.main.sources=" + FinalProducer.class.getName();
+
+        assertThatThrownBy(() -> start(ClosedPort.ADDRESS, setting).close())
+                .hasStackTraceContaining("would publish even if a global transaction aborts");
     }
 
     private ConfigurableApplicationContext start(String nameServer, String setting) {

@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
@@ -27,7 +25,6 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
 
     public static final String PRODUCER = "org.apache.rocketmq.client.producer.DefaultMQProducer";
     private static final String TEMPLATE = "org.apache.rocketmq.spring.core.RocketMQTemplate";
-    private static final Logger LOG = LoggerFactory.getLogger(RocketMqPostProcessor.class);
 
     private final ConfigurableListableBeanFactory beans;
     private final Class<?> producerType;
@@ -100,11 +97,10 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
         if (TransparentProxy.canExtend(ClassUtils.getUserClass(producer))) {
             return ProducerProxy.create(producer, new DirectSendCheck(name));
         }
-        LOG.warn(
-                "A RocketMQ producer is final or has a final method, so its sends are not checked. Its messages are"
-                        + " published even if a global transaction aborts, bean={}",
-                name);
-        return producer;
+        throw new InvalidSettingException(
+                "The RocketMQ producer '" + name + "' would publish even if a global transaction aborts, because "
+                        + producer.getClass().getName() + " is final or has a final method.",
+                "Remove the final modifiers.");
     }
 
     /** Returns empty if the outbox is turned off. */
