@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.watch.SessionWatch;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.spring.boot.ConcordatHealthIndicator;
 import dev.concordat.participant.internal.spring.health.ParticipantHealth;
@@ -28,6 +29,8 @@ class ConcordatHealthIndicatorTest {
 
     private static DatabaseEntry member(String source) {
         ParticipatingDatabase database = mock();
+        SessionWatch watch = mock();
+        when(database.watch()).thenReturn(watch);
         when(database.source()).thenReturn(source);
         return new DatabaseEntry(mock(), database, mock());
     }

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseMaintenance;
 import dev.concordat.participant.internal.jdbc.datasource.SlotCapacity;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
@@ -47,7 +46,7 @@ class DatabaseMaintenanceConfiguration {
                                         FenceTable.NAME,
                                         database.source(),
                                         new FencePurge(
-                                                NetworkTimeouts.extended(database.phaseTwo()),
+                                                database.phaseTwo(),
                                                 new Gid.Owner(cluster.id(), identity.participant()),
                                                 participant,
                                                 retention,

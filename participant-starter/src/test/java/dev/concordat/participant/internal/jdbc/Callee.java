@@ -18,11 +18,17 @@ import java.util.List;
 /** Runs work as an incoming call, under the transaction and the branch id of a key. Work that throws is undone. */
 public final class Callee {
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private Callee() {}
 
     /** Runs a call of a conversation, and returns the branches that stay open until their vote. */
     public static List<BranchKey> hold(BranchKey key, Runnable work) {
-        return call(key, TestRules.CONVERSATION, work).sealAndReport().branches().stream()
+        return hold(key, TIMEOUT, work);
+    }
+
+    public static List<BranchKey> hold(BranchKey key, Duration timeout, Runnable work) {
+        return call(key, TestRules.CONVERSATION, timeout, work).sealAndReport().branches().stream()
                 .filter(entry -> entry.vote() != Vote.READ_ONLY)
                 .map(entry -> key.withBranch(entry.branch()))
                 .toList();
@@ -52,9 +58,12 @@ public final class Callee {
 
     /** Runs a call with these rules, and returns its registry. */
     public static BranchRegistry call(BranchKey key, TransactionRules rules, Runnable work) {
+        return call(key, rules, TIMEOUT, work);
+    }
+
+    private static BranchRegistry call(BranchKey key, TransactionRules rules, Duration timeout, Runnable work) {
         BranchRegistry registry = BranchRegistry.ofCall(key.branch(), JdbcFixture.OWNER.participant());
-        BranchScope scope =
-                TestDefaults.scope(key.transaction(), registry, Duration.ofMinutes(1), System::nanoTime, rules);
+        BranchScope scope = TestDefaults.scope(key.transaction(), registry, timeout, System::nanoTime, rules);
         HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
         try (BranchScope.Binding binding = scope.bind()) {
             work.run();

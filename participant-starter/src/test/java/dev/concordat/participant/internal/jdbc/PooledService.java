@@ -107,6 +107,10 @@ public final class PooledService implements AutoCloseable {
         return Callee.hold(newKey("1"), () -> execute(sql, name)).get(0);
     }
 
+    public BranchKey hold(String sql, String name, Duration timeout) {
+        return Callee.hold(newKey("1"), timeout, () -> execute(sql, name)).get(0);
+    }
+
     public int heldTransactions() {
         return context.getBean(Databases.class).all().stream()
                 .mapToInt(database -> database.resource().held().admission().size())

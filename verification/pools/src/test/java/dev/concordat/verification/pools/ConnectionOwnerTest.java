@@ -62,7 +62,7 @@ class ConnectionOwnerTest {
                 && !forwards;
     }
 
-    /** A class in this list must undo its setting through {@code BorrowedConnection}, and have a {@link Scenario}. */
+    /** A class in this list must undo its setting through {@code BorrowedConnection}, and have a {@link Scenario}, unless it sets up a pool of the starter. */
     @Test
     void onlyKnownClassesContainSqlThatChangesASession() throws IOException {
         Set<String> found = new TreeSet<>();
@@ -81,11 +81,13 @@ class ConnectionOwnerTest {
                         "LockTimeouts",
                         "MySqlFence",
                         "MySqlReadOnlySession",
+                        "MySqlSessions",
                         "MySqlTableSql",
                         "MySqlTccStore",
                         "MySqlVariables",
                         "PostgresDriver",
                         "PostgresReadOnlySession",
+                        "PostgresSessions",
                         "PostgresTableSql",
                         "PreparedTransactions");
     }

@@ -4,7 +4,8 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
+import dev.concordat.participant.internal.jdbc.dialect.LockWaits;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
@@ -22,9 +23,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The held messages of one database, and the fence rows that prove the outcomes of their branches. Thread-safe. */
 final class HeldStore {
-
-    /** Ends the wait for an earlier attempt in the server, before the network timeout would leave its session behind. */
-    private static final int FINISH_TIMEOUT_SECONDS = 3;
 
     private final DataSource dataSource;
     private final OutboxTable table;
@@ -47,14 +45,14 @@ final class HeldStore {
     boolean insert(Message message, BranchKey branch, Duration timeout) {
         try {
             // No order repeats this, so it gets more time.
-            return inDurableTransaction(NetworkTimeouts.extended(dataSource), connection -> {
+            return LockWaits.repeat(() -> inDurableTransaction(connection -> {
                 if (outcome(OutboxTable.jdbc(connection), branch).isPresent()) {
                     return false;
                 }
                 OutboxTable.insert(
                         connection, table.name(), table.owner(), List.of(message), heldBy(owner, branch), timeout);
                 return true;
-            });
+            }));
         } catch (DuplicateKeyException duplicate) {
             return false;
         }
@@ -86,9 +84,9 @@ final class HeldStore {
 
     /** Records an outcome unless one exists, and atomically releases or deletes the messages. Returns the outcome that is stored. */
     FenceKind finish(BranchKey branch, List<Long> ids, FenceKind requested) {
-        return inDurableTransaction(dataSource, connection -> {
+        return inDurableTransaction(connection -> {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
-            jdbc.setQueryTimeout(FINISH_TIMEOUT_SECONDS);
+            jdbc.setQueryTimeout(Wait.RECORD.serverSeconds());
             String insert = requested == FenceKind.WORK
                     ? fence.insertWork(owner, branch)
                     : fence.insertTombstone(owner, branch);
@@ -120,8 +118,8 @@ final class HeldStore {
     }
 
     /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
-    private <T> T inDurableTransaction(DataSource connections, Function<Connection, T> work) {
-        try (Connection connection = connections.getConnection()) {
+    private <T> T inDurableTransaction(Function<Connection, T> work) {
+        try (Connection connection = dataSource.getConnection()) {
             return BorrowedConnection.inTransaction(connection, () -> {
                 String durable = table.dialect().durableClause();
                 if (!durable.isEmpty()) {

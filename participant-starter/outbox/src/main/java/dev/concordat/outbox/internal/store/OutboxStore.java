@@ -4,7 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
+import dev.concordat.participant.internal.jdbc.dialect.LockWaits;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
@@ -36,9 +36,6 @@ public final class OutboxStore {
 
     private final DataSource dataSource;
 
-    /** The same connections, for the statements that read the backlog or that no order repeats. */
-    private final DataSource patient;
-
     private final String owner;
     private final boolean create;
     private final SingletonSupplier<FenceTable> fence = SingletonSupplier.of(this::locateFence);
@@ -57,7 +54,6 @@ public final class OutboxStore {
 
     OutboxStore(DataSource dataSource, String owner, boolean create) {
         this.dataSource = dataSource;
-        this.patient = NetworkTimeouts.extended(dataSource);
         this.owner = owner;
         this.create = create;
     }
@@ -65,7 +61,7 @@ public final class OutboxStore {
     OutboxTable table() {
         OutboxTable cached = table;
         if (cached == null) {
-            try (Connection connection = patient.getConnection()) {
+            try (Connection connection = dataSource.getConnection()) {
                 cached = OutboxTable.locate(connection, owner, create);
             } catch (SQLException e) {
                 throw new DataAccessResourceFailureException("Could not look up the table " + OutboxTable.NAME, e);
@@ -113,7 +109,7 @@ public final class OutboxStore {
     }
 
     JdbcTemplate jdbc() {
-        return new JdbcTemplate(patient);
+        return new JdbcTemplate(dataSource);
     }
 
     /** Runs the work and returns its result; empty if another instance is publishing this channel's messages. */
@@ -121,7 +117,7 @@ public final class OutboxStore {
         addConnectionFor(channel);
         OutboxTable outboxTable = table();
         long lock = Message.lane(outboxTable.name(), (owner + "/" + channel).getBytes(StandardCharsets.UTF_8));
-        try (Connection connection = patient.getConnection()) {
+        try (Connection connection = dataSource.getConnection()) {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
             // A session lock ends with a process that is killed, and keeps no transaction open while a broker is slow.
             if (!Boolean.TRUE.equals(jdbc.queryForObject(outboxTable.dialect().tryLock(), Boolean.class, lock))) {
@@ -149,11 +145,16 @@ public final class OutboxStore {
     /** Stores messages that wait for no outcome. */
     public void insert(List<Message> messages) {
         OutboxTable outboxTable = table();
-        try (Connection connection = patient.getConnection()) {
-            OutboxTable.insert(connection, outboxTable.name(), owner, messages, null, Duration.ZERO);
-        } catch (SQLException e) {
-            throw new DataAccessResourceFailureException("Could not store a message in the outbox", e);
-        }
+        var unused = LockWaits.repeat(() -> {
+            try (Connection connection = dataSource.getConnection()) {
+                return BorrowedConnection.inTransaction(connection, () -> {
+                    OutboxTable.insert(connection, outboxTable.name(), owner, messages, null, Duration.ZERO);
+                    return true;
+                });
+            } catch (SQLException e) {
+                throw new DataAccessResourceFailureException("Could not store a message in the outbox", e);
+            }
+        });
     }
 
     /** Measures the messages that wait for the outcome of their branch. */

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.LostHost;
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.transaction.branch.Order;
+import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +67,7 @@ class LostHostIT {
         assertThat(promoted.prepared()).isEmpty();
     }
 
-    /** All of these waits are longer than the starter's network timeout. */
+    /** All of these waits are longer than the silence after which a host counts as lost. */
     @Test
     void slowStatementsVotesAndStandbysLoseNothing() throws SQLException {
         fixture.execute(
@@ -83,7 +85,7 @@ class LostHostIT {
                     List.of(service.sendAsync(Order.PREPARE, slow), service.sendAsync(Order.PREPARE, stalled));
             CompletableFuture<Object> commit = service.sendAsync(Order.COMMIT, prepared);
             BranchKey statement = service.hold("insert into note select 'slow statement' from pg_sleep(7)", "bank");
-            assertThatThrownBy(commit::join).hasMessageContaining("database");
+            assertThat(commit).isNotDone();
             await().atMost(LIMIT)
                     .until(() ->
                             service.health().getDetails().toString().contains("synchronous standby does not respond"));
@@ -94,6 +96,7 @@ class LostHostIT {
             assertThat(service.health().getStatus()).isEqualTo(Status.UP);
             standby.restart();
 
+            assertThat(commit).succeedsWithin(LIMIT).isEqualTo(CommitResult.DONE);
             assertThat(votes).allSatisfy(vote -> assertThat(vote.join()).isEqualTo(Vote.PREPARED));
             assertThat(service.send(Order.PREPARE, statement)).isEqualTo(Vote.PREPARED);
             assertThat(List.of(prepared, slow, stalled, statement))
@@ -101,6 +104,45 @@ class LostHostIT {
                             assertThat(service.deliver(Order.COMMIT, key)).isEqualTo(CommitResult.DONE));
             assertThat(fixture.notes()).hasSize(4);
             assertOwnTimeouts(service, 8);
+        }
+    }
+
+    @Test
+    void aVoteThatTimesOutLeavesNoSessionAndAbortsNoOtherTransaction() {
+        try (PooledService service = new PooledService(Map.of("bank", database), 16)) {
+            standby.stop();
+            BranchKey hurried = service.hold("insert into note values ('hurried')", "bank", Duration.ofSeconds(3));
+            assertThat(service.send(Order.PREPARE, hurried)).isEqualTo(Vote.REFUSED);
+            await().atMost(LIMIT).until(() -> admin.query(WAITING).isEmpty());
+
+            List<CompletableFuture<Object>> votes = Stream.of("a", "b", "c")
+                    .map(text -> service.hold("insert into note values ('" + text + "')", "bank"))
+                    .map(key -> service.sendAsync(Order.PREPARE, key))
+                    .toList();
+            await().atMost(LIMIT).until(() -> admin.query(WAITING).size() == votes.size());
+            standby.restart();
+
+            assertThat(votes)
+                    .allSatisfy(vote -> assertThat(vote).succeedsWithin(LIMIT).isEqualTo(Vote.PREPARED));
+            assertThat(service.deliver(Order.ABORT, hurried)).isEqualTo(AbortResult.DONE);
+            assertThat(fixture.prepared()).hasSize(votes.size());
+        }
+    }
+
+    @Test
+    void anOrderThatMeetsAReindexLeavesNoWaitingSession() throws SQLException {
+        try (PooledService service = new PooledService(Map.of("bank", database));
+                Connection maintenance = database.connect()) {
+            BranchKey key = PooledService.newKey("1");
+            maintenance.setAutoCommit(false);
+            JdbcFixture.execute(maintenance, "reindex table concordat_fence");
+
+            assertThatThrownBy(() -> service.send(Order.ABORT, key)).hasMessageContaining("lock timeout");
+            await().until(() ->
+                    admin.query("select pid from pg_locks where not granted").isEmpty());
+            maintenance.commit();
+
+            assertThat(service.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
         }
     }
 

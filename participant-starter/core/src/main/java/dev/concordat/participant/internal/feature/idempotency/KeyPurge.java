@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
@@ -72,7 +72,7 @@ final class KeyPurge implements PurgedTable<String> {
     }
 
     private <T> T inTransaction(Function<JdbcTemplate, T> work) {
-        return transactions.independently(NetworkTimeouts.LONG, jdbc -> {
+        return transactions.independently(Wait.MAINTENANCE, jdbc -> {
             dialect.forceIndexScans(jdbc);
             return work.apply(jdbc);
         });

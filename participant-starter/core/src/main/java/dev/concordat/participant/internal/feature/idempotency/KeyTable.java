@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -128,7 +128,7 @@ final class KeyTable {
     }
 
     void finishStep(BranchKey step, boolean committed) {
-        transactions.independently(NetworkTimeouts.SHORT, jdbc -> pending().finishStep(jdbc, step, committed));
+        transactions.independently(Wait.RECORD, jdbc -> pending().finishStep(jdbc, step, committed));
     }
 
     private PendingResults pending() {

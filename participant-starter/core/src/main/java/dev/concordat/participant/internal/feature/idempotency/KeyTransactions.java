@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
 import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
@@ -66,9 +67,12 @@ final class KeyTransactions {
         return ExemptWrites.call(() -> application.run(work));
     }
 
-    /** As {@link #independently}, with a network timeout, for a thread of the starter. */
-    <T> T independently(Duration timeout, Function<JdbcTemplate, T> work) {
-        return LimitedBorrow.call(timeout, () -> independently(work));
+    /** As {@link #independently}, with limited waits, for a thread of the starter. */
+    <T> T independently(Wait purpose, Function<JdbcTemplate, T> work) {
+        JdbcTemplate limited =
+                new JdbcTemplate(Objects.requireNonNull(application.jdbc().getDataSource()));
+        limited.setQueryTimeout(purpose.serverSeconds());
+        return LimitedBorrow.call(purpose, () -> independently(jdbc -> work.apply(limited)));
     }
 
     /** As {@link #independently}, for work that a transaction must finish before it can release its locks. */

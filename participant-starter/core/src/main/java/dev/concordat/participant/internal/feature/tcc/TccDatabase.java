@@ -2,15 +2,14 @@ package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
 import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -42,9 +41,9 @@ final class TccDatabase {
         this.manager = manager;
         this.dataSource = dataSource;
         this.creatingStore =
-                SingletonSupplier.of(() -> LimitedBorrow.call(NetworkTimeouts.LONG, () -> schema.open(dataSource)));
+                SingletonSupplier.of(() -> LimitedBorrow.call(Wait.MAINTENANCE, () -> schema.open(dataSource)));
         this.store = SingletonSupplier.of(
-                () -> LimitedBorrow.call(NetworkTimeouts.LONG, () -> schema.openIfPresent(dataSource)));
+                () -> LimitedBorrow.call(Wait.MAINTENANCE, () -> schema.openIfPresent(dataSource)));
     }
 
     /** Notes that a method uses this database. Until then, a missing table is not created and means that there are no records. */
@@ -84,18 +83,18 @@ final class TccDatabase {
 
     /** Runs the starter's own statements in a new local transaction. It avoids a JPA manager, which may need a tenant. */
     <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Work<T, E> work) throws E {
-        return inStoreTransaction(NetworkTimeouts.SHORT, work);
+        return inStoreTransaction(Wait.RECORD, work);
     }
 
-    <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Duration timeout, Work<T, E> work) throws E {
+    <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Wait purpose, Work<T, E> work) throws E {
         // Only the application's manager can suspend its own transaction.
         return runLimited(
-                TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, timeout, work);
+                TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, purpose, work);
     }
 
     /** Runs the starter's statements in a new local transaction, in which a handler may follow after {@link #liftLimit}. */
     <T extends @Nullable Object, E extends Throwable> T inHandlerTransaction(Work<T, E> work) throws E {
-        return runLimited(manager, NetworkTimeouts.SHORT, work);
+        return runLimited(manager, Wait.RECORD, work);
     }
 
     /** Gives the connection of the thread's transaction its own network timeout back. */
@@ -115,10 +114,10 @@ final class TccDatabase {
     }
 
     private <T extends @Nullable Object, E extends Throwable> T runLimited(
-            PlatformTransactionManager transactionManager, Duration timeout, Work<T, E> work) throws E {
+            PlatformTransactionManager transactionManager, Wait purpose, Work<T, E> work) throws E {
         return run(
                 transactionManager,
-                () -> LimitedBorrow.call(timeout, () -> transactionManager.getTransaction(REQUIRES_NEW)),
+                () -> LimitedBorrow.call(purpose, () -> transactionManager.getTransaction(REQUIRES_NEW)),
                 work);
     }
 

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.feature.tcc;
 
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows.Branch;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
@@ -40,7 +40,7 @@ final class TccPurge implements PurgedTable<Branch> {
                 + store.sql().ageMillis("t.created_at") + ") end";
         String detail = "case when " + TccStore.OPEN + " or " + fenceAge + " is not null then 'needed' else '"
                 + PURGEABLE + "' end";
-        return database.inStoreTransaction(NetworkTimeouts.LONG, status -> rows().read(from, limit, age, detail));
+        return database.inStoreTransaction(Wait.MAINTENANCE, status -> rows().read(from, limit, age, detail));
     }
 
     @Override
@@ -49,13 +49,18 @@ final class TccPurge implements PurgedTable<Branch> {
                 expired.stream().filter(key -> key.detail().equals(PURGEABLE)).toList();
         return keys.isEmpty()
                 ? Set.of()
-                : database.inStoreTransaction(NetworkTimeouts.LONG, status -> {
+                : database.inStoreTransaction(Wait.MAINTENANCE, status -> {
                     rows().delete(keys, "not " + TccStore.OPEN);
                     return Set.copyOf(keys);
                 });
     }
 
     private BranchRows rows() {
-        return new BranchRows(database.dataSource(), database.store().sql(), database.store().table, participant);
+        return new BranchRows(
+                database.dataSource(),
+                database.store().sql(),
+                database.store().table,
+                participant,
+                Wait.MAINTENANCE.serverSeconds());
     }
 }

@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.connection.LimitedBorrow;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.CompletingTransaction;
 import dev.concordat.participant.internal.transaction.context.ExemptWrites;
@@ -59,8 +59,8 @@ final class TccResource {
         this.handlers = handlers;
         this.scan = scan;
         this.group = new GroupConfirm(
-                keys -> ExemptWrites.call(() -> LimitedBorrow.call(
-                        NetworkTimeouts.SHORT, () -> database.store().confirmAll(keys))),
+                keys -> ExemptWrites.call(() ->
+                        LimitedBorrow.call(Wait.RECORD, () -> database.store().confirmAll(keys))),
                 BATCH_TIMEOUT);
     }
 

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class TccScan {
             return List.of();
         }
         List<TccStore.OpenRecord> found = database.inStoreTransaction(
-                NetworkTimeouts.LONG, status -> database.store().listOpen(full));
+                Wait.MAINTENANCE, status -> database.store().listOpen(full));
         lastScan =
                 found.stream().filter(openRecord -> !openRecord.isWaitingStep()).toList();
         if (full) {

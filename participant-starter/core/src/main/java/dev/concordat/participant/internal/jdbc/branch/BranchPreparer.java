@@ -78,10 +78,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         PreparePlan plan = new PreparePlan(start.owner(), start.key());
         Step step = plan.start();
         while (!(step instanceof Step.Voted voted)) {
-            if (step instanceof Step.PrepareTransaction
-                    && onePhase != null
-                    && !onReplica
-                    && branches.watch().voteRefusal().isEmpty()) {
+            if (step instanceof Step.PrepareTransaction && onePhase != null && !onReplica) {
                 Optional<OnePhaseCommit.Result> onePhaseResult = onePhase.tryCommit(connection, this, waits);
                 if (onePhaseResult.isPresent()) {
                     return new Result(
@@ -141,9 +138,6 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
             return plan.onCommitted();
         }
         if (step instanceof Step.PrepareTransaction prepareTransaction) {
-            branches.watch().voteRefusal().ifPresent(reason -> {
-                throw BranchRefusedException.overloaded(start.key().transaction(), reason, null);
-            });
             refuseLateWork();
             beforePrepare.run();
             waits.run(() -> openBranch.prepare(connection, prepareTransaction.gid(), this));

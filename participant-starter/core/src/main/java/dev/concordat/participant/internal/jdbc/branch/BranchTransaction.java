@@ -4,7 +4,9 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
@@ -77,6 +79,11 @@ public final class BranchTransaction {
         return !start.session().standby() && start.session().database().isReplacedBy(primary);
     }
 
+    /** Limits the wait for a rollback on the transaction's connection, until the result is closed. */
+    public NetworkTimeouts.Limit limitRollback(Connection connection) {
+        return branches().watch().limit(Wait.ROLLBACK, connection, start.session(), start.driver());
+    }
+
     public BranchSnapshot snapshot() {
         return snapshot;
     }
@@ -141,8 +148,7 @@ public final class BranchTransaction {
     public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
         stopMonitoring();
         try {
-            VoteWaits waits =
-                    new VoteWaits(start, openBranch.sessionId(), branches().watch(), connection, timeLeft);
+            VoteWaits waits = new VoteWaits(start, branches().watch(), connection, timeLeft);
             return new BranchPreparer(
                             start, openBranch, branches(), slot, callerKey, location.replica(), beforePrepare, waits)
                     .vote(connection, timeLeft, onePhase);

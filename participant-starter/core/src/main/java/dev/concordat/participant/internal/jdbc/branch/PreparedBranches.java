@@ -5,7 +5,10 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.internal.jdbc.watch.SessionProbe;
+import dev.concordat.participant.internal.jdbc.watch.SessionWatch;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.branch.BranchEvidence;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
@@ -40,7 +43,7 @@ public final class PreparedBranches {
         this.owner = owner;
         this.journal = journal;
         this.slots = slots;
-        this.watch = new SessionWatch(store, primaryTracker);
+        this.watch = new SessionWatch(new SessionProbe(phaseTwo, new Dialects()));
     }
 
     public BranchStore store() {

@@ -7,28 +7,28 @@ import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.NoResponseException;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
+import dev.concordat.participant.internal.jdbc.watch.SessionWatch;
+import dev.concordat.participant.internal.jdbc.watch.WatchedSession;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Limits the waits of one vote. A statement may take until the transaction's deadline, unless {@link SessionWatch} finds its
- * session lost. Only the driver can end such a wait. If a wrapper hides it, the statement gets a short timeout instead, and the
- * vote waits without a connection.
+ * Limits the waits of one vote, as {@link Wait#VOTE}. Only the driver can end a wait for a lost session. If a wrapper hides it, the
+ * statement gets a network timeout instead, and the vote waits without a connection.
  */
 final class VoteWaits {
 
     private final BranchStart start;
-    private final long sessionId;
     private final SessionWatch watch;
     private final Connection connection;
     private final Duration timeLeft;
     private final long startNanos = System.nanoTime();
 
-    VoteWaits(BranchStart start, long sessionId, SessionWatch watch, Connection connection, Duration timeLeft) {
+    VoteWaits(BranchStart start, SessionWatch watch, Connection connection, Duration timeLeft) {
         this.start = start;
-        this.sessionId = sessionId;
         this.watch = watch;
         this.connection = connection;
         this.timeLeft = timeLeft;
@@ -49,16 +49,16 @@ final class VoteWaits {
     <T> T call(Work<T> statements) throws SQLException {
         if (start.session().standby()) {
             // The branch has only read, and the primary does not list its session.
-            return NetworkTimeouts.briefly(connection, statements);
+            return NetworkTimeouts.call(connection, Wait.VOTE, statements);
         }
         Duration left = timeLeft.minusNanos(System.nanoTime() - startNanos);
-        boolean interruptible = start.driver().socketCloser().isPresent();
-        Duration timeout = interruptible && left.compareTo(NetworkTimeouts.SHORT) > 0 ? left : NetworkTimeouts.SHORT;
-        WatchedSession session = watch.watchVote(start.session().database(), start.driver(), sessionId);
-        try (NetworkTimeouts.Limit limit = NetworkTimeouts.lower(connection, timeout)) {
-            return statements.run();
+        WatchedSession session = watch.watch(Wait.VOTE, start.session(), start.driver(), left);
+        try {
+            return SessionWatch.canWatch(start.session(), start.driver())
+                    ? statements.run()
+                    : NetworkTimeouts.call(connection, Wait.VOTE, statements);
         } catch (SQLException e) {
-            throw SqlStates.isConnectionFailure(e) ? onConnectionFailure(session, left, e) : e;
+            throw SqlStates.isConnectionFailure(e) ? onConnectionFailure(session, e) : e;
         } finally {
             if (session.end().isPresent()) {
                 BorrowedConnection.discard(connection);
@@ -66,20 +66,15 @@ final class VoteWaits {
         }
     }
 
-    private SQLException onConnectionFailure(WatchedSession session, Duration left, SQLException failure) {
-        boolean timedOut = session.age().compareTo(NetworkTimeouts.SHORT) >= 0;
+    private static SQLException onConnectionFailure(WatchedSession session, SQLException failure) {
+        boolean timedOut = session.age().compareTo(Wait.VOTE.networkTimeout()) >= 0;
         if (timedOut) {
             // The server may still complete the statement, and the caller then finds the branch prepared.
-            session.awaitLoss(left);
+            session.awaitLoss();
         }
         Optional<String> loss = session.end();
-        if (loss.isPresent()) {
-            return new NoResponseException(loss.get(), failure);
-        }
-        if (timedOut) {
-            watch.onVoteTimeout();
-            return new NoResponseException("the transaction has timed out", failure);
-        }
-        return failure;
+        return loss.isPresent() || timedOut
+                ? new NoResponseException(loss.orElse("the transaction has timed out"), failure)
+                : failure;
     }
 }

@@ -180,4 +180,8 @@ public final class BranchEnlistment {
     Location locate(Connection connection) throws SQLException {
         return databases.get().locate(connection);
     }
+
+    Optional<Location.Found> findKnown(Connection connection) throws SQLException {
+        return databases.get().findKnown(connection);
+    }
 }

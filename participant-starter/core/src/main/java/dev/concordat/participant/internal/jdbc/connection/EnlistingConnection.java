@@ -154,7 +154,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
             try {
                 leaveVariables();
             } finally {
-                limitedBorrow.beforeClose();
+                limitedBorrow.endLimit();
                 transaction.close();
             }
         }

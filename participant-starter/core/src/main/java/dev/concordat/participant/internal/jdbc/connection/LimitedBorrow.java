@@ -1,36 +1,38 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.branch.SessionWatch;
-import dev.concordat.participant.internal.jdbc.branch.WatchedSession;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
-import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
+import dev.concordat.participant.internal.jdbc.watch.SessionWatch;
+import dev.concordat.participant.internal.jdbc.watch.WatchedSession;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The network timeout of a connection that the starter has borrowed, for statements of its own. It is
- * set when the pool lends the connection, because a transaction manager sends the first statement.
+ * Limits the waits on a connection that the starter has borrowed, for statements of its own. The limit begins when the pool lends
+ * the connection, because a transaction manager sends the first statement.
  */
 public final class LimitedBorrow {
 
-    private static final ThreadLocal<@Nullable Duration> REQUESTED = new ThreadLocal<>();
+    private static final Logger LOG = LoggerFactory.getLogger(LimitedBorrow.class);
+    private static final ThreadLocal<@Nullable Wait> REQUESTED = new ThreadLocal<>();
 
     private final TargetConnection target;
     private NetworkTimeouts.Limit limit = NetworkTimeouts.Limit.NONE;
-    private @Nullable WatchedSession watched;
 
     LimitedBorrow(TargetConnection target) {
         this.target = target;
     }
 
-    /** Runs the work, and gives that timeout to the connections that it borrows. Each keeps it until it is closed. */
-    public static <T extends @Nullable Object> T call(Duration timeout, Supplier<T> work) {
-        Duration previous = REQUESTED.get();
-        REQUESTED.set(timeout);
+    /** Runs the work, and limits the connections that it borrows. Each keeps the limit until it is closed. */
+    public static <T extends @Nullable Object> T call(Wait purpose, Supplier<T> work) {
+        Wait previous = REQUESTED.get();
+        REQUESTED.set(purpose);
         try {
             return work.get();
         } finally {
@@ -42,56 +44,59 @@ public final class LimitedBorrow {
         }
     }
 
-    /**
-     * Gives the connection its own timeout back, because the application's statements follow. A failover still ends their wait,
-     * since they run on a thread of phase two.
-     */
-    void lift() throws SQLException {
-        if (watched == null && target.locate() instanceof Location.Found found) {
-            watched = watchOf(found).watch(found.metadata().database(), target.driver());
+    void onBorrow() {
+        Wait purpose = REQUESTED.get();
+        if (purpose == null) {
+            return;
         }
-        restoreTimeout();
+        // The timeout covers the query that identifies a new connection, and stays if the session cannot be watched.
+        limit = NetworkTimeouts.lower(target.current(), purpose);
+        try {
+            Location.Found found = target.isLazy() ? null : target.findKnown().orElse(null);
+            if (found != null && SessionWatch.canWatch(found.metadata(), target.driver())) {
+                endLimit();
+                limit = watch(found, purpose, Duration.ZERO);
+            }
+        } catch (SQLException e) {
+            LOG.debug("Could not identify the database of a connection, whose next statement will fail too", e);
+        }
     }
 
-    /** Lets statements that cannot be repeated wait that long in a pool of the starter, unless their session is lost. */
-    void extend(Duration timeout) throws SQLException {
+    /** Leaves the waits to the application, whose statements follow. */
+    void lift() throws SQLException {
+        NetworkTimeouts.Limit next = target.locate() instanceof Location.Found found
+                ? watch(found, Wait.HANDLER, Duration.ZERO)
+                : NetworkTimeouts.Limit.NONE;
+        endLimit();
+        limit = next;
+    }
+
+    /** Lets statements that cannot be repeated wait like a vote, in a pool of the starter. */
+    void extend(Duration timeLeft) throws SQLException {
         if (target.isLazy() || !(target.locate() instanceof Location.Found found)) {
             return;
         }
-        restoreTimeout();
+        endLimit();
         BorrowedConnection own = target.borrowed();
-        DriverView driver = target.driver();
-        WatchedSession session =
-                watchOf(found).watchVote(found.metadata().database(), driver, driver.sessionId(found.metadata()));
-        NetworkTimeouts.Limit raised = NetworkTimeouts.raise(own.connection(), timeout);
+        NetworkTimeouts.Limit watched = watch(found, Wait.VOTE, timeLeft);
+        NetworkTimeouts.Limit lifted = SessionWatch.canWatch(found.metadata(), target.driver())
+                ? NetworkTimeouts.lift(own.connection())
+                : NetworkTimeouts.raise(own.connection(), timeLeft);
         limit = () -> {
-            raised.close();
-            session.end().ifPresent(reason -> own.discardOnClose());
+            lifted.close();
+            watched.close();
         };
         // It returns to its pool early if the statements join a held transaction.
         own.restoreOnClose(limit);
     }
 
-    private static SessionWatch watchOf(Location.Found found) {
-        return found.database().resource().branches().watch();
+    private NetworkTimeouts.Limit watch(Location.Found found, Wait purpose, Duration timeLeft) throws SQLException {
+        BorrowedConnection own = target.borrowed();
+        WatchedSession session = found.database().watch().watch(purpose, found.metadata(), target.driver(), timeLeft);
+        return () -> session.end().ifPresent(reason -> own.discardOnClose());
     }
 
-    void onBorrow() {
-        Duration timeout = REQUESTED.get();
-        if (timeout != null) {
-            limit = NetworkTimeouts.lower(target.current(), timeout);
-        }
-    }
-
-    void beforeClose() {
-        restoreTimeout();
-        if (watched != null && watched.end().isPresent()) {
-            target.closer().discardOnClose();
-        }
-        watched = null;
-    }
-
-    private void restoreTimeout() {
+    void endLimit() {
         limit.close();
         limit = NetworkTimeouts.Limit.NONE;
     }

@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,6 +169,11 @@ final class TargetConnection implements ApplicationConnection {
     Location locate() throws SQLException {
         guard.fetch();
         return enlistment.locate(current());
+    }
+
+    /** Like {@link #locate}, but finds only a database that phase two has reached, and changes nothing. */
+    Optional<Location.Found> findKnown() throws SQLException {
+        return enlistment.findKnown(current());
     }
 
     DriverView driver() throws SQLException {

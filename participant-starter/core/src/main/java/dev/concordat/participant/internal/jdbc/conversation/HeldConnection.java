@@ -1,10 +1,11 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
-import dev.concordat.participant.internal.jdbc.branch.WatchedSession;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
+import dev.concordat.participant.internal.jdbc.watch.WatchedSession;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -88,7 +89,7 @@ final class HeldConnection {
                                     transaction.openBranch().conversation().cancel(connection)))
                     && lock.tryLock(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (locked) {
-                try (NetworkTimeouts.Limit limit = NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT)) {
+                try (NetworkTimeouts.Limit limit = transaction.limitRollback(connection)) {
                     transaction.openBranch().rollBack(connection);
                 }
                 release();
@@ -151,7 +152,7 @@ final class HeldConnection {
 
     /** Returns the connection to its pool as it was borrowed, or aborts it if it has session state that cannot be undone. */
     void release() {
-        borrowed.restoreOnClose(NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT));
+        borrowed.restoreOnClose(NetworkTimeouts.lower(connection, Wait.STATUS));
         close();
     }
 

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.SessionProfile;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import java.sql.Connection;
@@ -34,8 +35,8 @@ final class HeldSession {
                         first.session(),
                         profile.withoutIsolation(),
                         // The caller holds a lock that all work in the database needs.
-                        NetworkTimeouts.briefly(
-                                first.borrowed().connection(), first.borrowed()::getTransactionIsolation),
+                        NetworkTimeouts.call(
+                                first.borrowed().connection(), Wait.STATUS, first.borrowed()::getTransactionIsolation),
                         ordinal);
     }
 

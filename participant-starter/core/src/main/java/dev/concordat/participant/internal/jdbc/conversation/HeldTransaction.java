@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
-import dev.concordat.participant.internal.jdbc.branch.SessionWatch;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
+import dev.concordat.participant.internal.jdbc.watch.SessionWatch;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;

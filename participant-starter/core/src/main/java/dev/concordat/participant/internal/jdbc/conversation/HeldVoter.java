@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.support.LogRate;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
 import dev.concordat.participant.spi.VoteOutcome;
@@ -45,8 +46,7 @@ final class HeldVoter {
         }
         heldConnection.lock();
         try {
-            try (NetworkTimeouts.Limit limit =
-                    NetworkTimeouts.lower(heldConnection.connection(), NetworkTimeouts.SHORT)) {
+            try (NetworkTimeouts.Limit limit = NetworkTimeouts.lower(heldConnection.connection(), Wait.STATUS)) {
                 variables.beforeVote();
             }
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft.get());

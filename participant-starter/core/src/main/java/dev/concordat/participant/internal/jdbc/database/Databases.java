@@ -180,6 +180,13 @@ public final class Databases {
                 database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata, false);
     }
 
+    /** Like {@link #locate}, but finds only a database that phase two has reached, and changes nothing. The result has no tag. */
+    public Optional<Location.Found> findKnown(Connection connection) throws SQLException {
+        ConnectionMetadata metadata = dialects.metadata(connection);
+        return Optional.ofNullable(findPhaseTwoDatabase(metadata))
+                .map(database -> new Location.Found(database, null, metadata, false));
+    }
+
     /** A branch on a standby only reads, so it can belong to the primary. */
     private @Nullable ParticipatingDatabase findPhaseTwoDatabase(ConnectionMetadata metadata) {
         ParticipatingDatabase primary = null;

@@ -1,9 +1,12 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.branch.SessionWatch;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
+import dev.concordat.participant.internal.jdbc.watch.SessionWatch;
+import dev.concordat.participant.internal.jdbc.watch.WatchedConnection;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -76,8 +79,10 @@ public final class ParticipatingDatabase {
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 try {
-                    onConnection(dialects.of(connection).metadata(connection, true));
-                    return connection;
+                    Dialect dialect = dialects.of(connection);
+                    ConnectionMetadata current = dialect.metadata(connection, true);
+                    onConnection(current);
+                    return WatchedConnection.of(connection, current, dialect.driver(connection), watch());
                 } catch (SQLException | RuntimeException e) {
                     connection.close();
                     throw e;
@@ -86,6 +91,11 @@ public final class ParticipatingDatabase {
         };
         this.resource = factory.apply(phaseTwo);
         resource.held().admission().setDatabaseProblem(this::problem);
+    }
+
+    /** Returns the watch of the starter's waits for this database. */
+    public SessionWatch watch() {
+        return resource.branches().watch();
     }
 
     private void onConnection(ConnectionMetadata current) {
@@ -269,12 +279,10 @@ public final class ParticipatingDatabase {
     /** Describes why this instance cannot vote or finish branches here; empty if no such problem is known. Sends nothing. */
     public Optional<String> problem() {
         Long since = unansweredSince.get();
-        if (hasFailedScan() || (since != null && System.nanoTime() - since > SessionWatch.NOTABLE_WAIT.toNanos())) {
+        if (hasFailedScan() || (since != null && System.nanoTime() - since > Wait.NOTABLE.toNanos())) {
             return Optional.of("the database is unreachable or does not respond");
         }
-        return isStandby()
-                ? Optional.of("the database is a standby")
-                : resource.branches().watch().problem();
+        return isStandby() ? Optional.of("the database is a standby") : watch().problem();
     }
 
     /** Ends the waits for sessions that are lost, and frees their places. Call it after a scan has succeeded. */
@@ -284,7 +292,7 @@ public final class ParticipatingDatabase {
                 .map(ConnectionMetadata::database)
                 .ifPresent(primary -> {
                     resource.held().abandonLostTo(primary);
-                    resource.branches().watch().check(primary);
+                    watch().onPrimary(primary);
                 });
     }
 
@@ -322,7 +330,7 @@ public final class ParticipatingDatabase {
         ConnectionMetadata cached = metadata.get();
         return cached == null
                 || mayHavePreparedBranches()
-                || resource.branches().watch().needsCheck()
+                || watch().hasLongWaits()
                 || !resource.slots().isIdle(cached.database())
                 || System.nanoTime() - lastScan.nanos() >= IDLE_SCAN_INTERVAL.toNanos();
     }

@@ -56,7 +56,6 @@ final class PhaseTwoExecutor {
             return runPlan(key, plan, epoch);
         } catch (DataAccessException e) {
             if (SqlStates.hasLostConnection(e)) {
-                branches.watch().onOrderTimeout();
                 throw new DataAccessResourceFailureException(
                         "The database did not respond, or closed the connection", e.getCause());
             }
@@ -80,10 +79,6 @@ final class PhaseTwoExecutor {
             } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
                 step = readFence(key, plan);
             } else if (step instanceof PhaseTwoPlan.Step.Perform<R> perform) {
-                Optional<String> refusal = branches.watch().orderRefusal();
-                if (refusal.isPresent()) {
-                    return retryLater(plan.type(), refusal.get());
-                }
                 WriteResult writeResult =
                         perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
                 replicated = writeResult.replicated();

@@ -62,7 +62,6 @@ public final class BranchAdmission {
     public boolean admits(DatabaseEntry entry) {
         return contact.isOpen()
                 && !entry.database().isStandby()
-                && entry.database().resource().branches().watch().voteRefusal().isEmpty()
                 && entry.database()
                         .metadata()
                         .map(metadata -> slots.hasFreeSlot(metadata.database()))

@@ -35,11 +35,14 @@ final class DatabaseEntryFactory {
                 dialects,
                 phaseTwo -> resources.resource(phaseTwo, connections.applicationPoolSize()),
                 admission);
+        database.watch().configure(connections.probe(dialects), connections::reconnect);
         return new DatabaseEntry(
                 connections,
                 database,
                 new DatabaseChecker(
-                        connections.dataSource(), database.resource().owner(), () -> !prepareOptional.getAsBoolean()));
+                        connections.forStatus(database.watch()::hasLongWaits),
+                        database.resource().owner(),
+                        () -> !prepareOptional.getAsBoolean()));
     }
 
     void setPrepareOptional(BooleanSupplier condition) {

@@ -93,6 +93,7 @@ final class DatabaseEntryStartup {
             if (metadata.pooled()) {
                 requireSessions(entry);
             }
+            entry.connections().limitLockWaits();
             if (metadata.standby()) {
                 entries.pending().add(entry);
                 return;

@@ -7,7 +7,6 @@ import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
-import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.StartupRecovery;
@@ -112,8 +111,7 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
      * @throws UnfitDatabaseException if the fence table is missing and cannot be created
      */
     public void completeSchema(ParticipatingDatabase database) {
-        DialectPart<FenceStore> fence =
-                new DialectPart<>(NetworkTimeouts.extended(database.phaseTwo()), Dialect::fence);
+        DialectPart<FenceStore> fence = new DialectPart<>(database.phaseTwo(), Dialect::fence);
         if (settings.get().createsFence()) {
             createFenceTable(fence);
         }

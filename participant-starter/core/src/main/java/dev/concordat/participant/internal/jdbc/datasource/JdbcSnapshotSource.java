@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.CutRequest;
 import dev.concordat.protocol.DatabaseSnapshot;
@@ -37,7 +38,8 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     private static final int IDLE_CONNECTIONS = 2;
     private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(1);
     /** Orders run one at a time, so a server that has vanished must not block one for long. */
-    private static final int NETWORK_TIMEOUT_MILLIS = 5_000;
+    private static final int NETWORK_TIMEOUT_MILLIS =
+            Math.toIntExact(Wait.SNAPSHOT.networkTimeout().toMillis());
 
     private final CutRequest.Pin self;
     private final DataSourceRegistry registry;

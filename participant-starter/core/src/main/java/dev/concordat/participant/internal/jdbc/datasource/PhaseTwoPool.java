@@ -2,15 +2,20 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import dev.concordat.participant.internal.jdbc.pool.Login;
+import dev.concordat.participant.internal.jdbc.watch.SessionProbe;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +39,8 @@ public final class PhaseTwoPool implements AutoCloseable {
     private final DataSource applicationDataSource;
     private final @Nullable ApplicationPool applicationPool;
     private final DataSource dataSource;
+    private final DataSource status;
+    private volatile boolean limitsLockWaits;
     private volatile @Nullable Login login;
     private volatile boolean keepsLogin;
 
@@ -56,9 +63,59 @@ public final class PhaseTwoPool implements AutoCloseable {
         this.applicationDataSource = applicationDataSource;
         this.applicationPool = pool;
         this.login = pool == null ? null : pool.login();
-        this.dataSource = pool == null
+        this.dataSource = create(settings);
+        this.status = create(new DedicatedPool.Settings(settings.name() + "-status", 1, 0, Wait.SILENCE));
+    }
+
+    private DataSource create(DedicatedPool.Settings settings) {
+        ApplicationPool pool = applicationPool;
+        return pool == null
                 ? new Shared(applicationDataSource)
-                : DedicatedPool.create(settings, pool, () -> nextLogin(pool));
+                : DedicatedPool.create(
+                        settings,
+                        pool,
+                        () -> limitsLockWaits ? nextLogin(pool).limitingLockWaits(Wait.PHASE_TWO) : nextLogin(pool));
+    }
+
+    /** Gives all later connections a lock timeout. Call it once it is known that no pooler shares their sessions. */
+    void limitLockWaits() {
+        if (!limitsLockWaits) {
+            limitsLockWaits = true;
+            reconnect();
+        }
+    }
+
+    /** Returns a probe that logs in for each query. A pool would delay the server's refusal until it looked like silence. */
+    SessionProbe probe(Dialects dialects) {
+        ApplicationPool pool = applicationPool;
+        DataSource logins = new DelegatingDataSource(dataSource) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return pool == null
+                        ? super.getConnection()
+                        : FilterBypass.wrap(nextLogin(pool).open());
+            }
+        };
+        return new SessionProbe(logins, dialects);
+    }
+
+    /** Returns the connections for status queries. They are those of phase two, unless long waits may have taken all of them. */
+    DataSource forStatus(BooleanSupplier hasLongWaits) {
+        return new DelegatingDataSource(dataSource) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (!hasLongWaits.getAsBoolean()) {
+                    try {
+                        return super.getConnection();
+                    } catch (NoConnectionException e) {
+                        if (!hasLongWaits.getAsBoolean()) {
+                            throw e;
+                        }
+                    }
+                }
+                return status.getConnection();
+            }
+        };
     }
 
     /** Creates a separate pool for snapshots, so that long reads cannot take the connections of phase two. */
@@ -131,8 +188,10 @@ public final class PhaseTwoPool implements AutoCloseable {
 
     /** Retires the pooled connections as they become idle. A DataSource that is shared with the application is left alone. */
     void reconnect() {
-        if (dataSource instanceof DedicatedPool pool) {
-            pool.reconnect();
+        for (DataSource connections : List.of(dataSource, status)) {
+            if (connections instanceof DedicatedPool pool) {
+                pool.reconnect();
+            }
         }
     }
 
@@ -159,8 +218,10 @@ public final class PhaseTwoPool implements AutoCloseable {
 
     @Override
     public void close() {
-        if (dataSource instanceof DedicatedPool pool) {
-            pool.close();
+        for (DataSource connections : List.of(dataSource, status)) {
+            if (connections instanceof DedicatedPool pool) {
+                pool.close();
+            }
         }
     }
 
@@ -175,8 +236,8 @@ public final class PhaseTwoPool implements AutoCloseable {
         public Connection getConnection() throws SQLException {
             try {
                 Connection connection = super.getConnection();
-                return FilterBypass.wrap(BorrowedConnection.restoring(
-                        connection, NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT)));
+                return FilterBypass.wrap(
+                        BorrowedConnection.restoring(connection, NetworkTimeouts.lower(connection, Wait.PHASE_TWO)));
             } catch (SQLException e) {
                 throw new NoConnectionException(e);
             }

@@ -6,7 +6,6 @@ import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +46,6 @@ public interface BranchStore {
     record WriteResult(PhaseTwoPlan.Effect effect, boolean replicated) {}
 
     /**
-     * A session that is executing a statement, or has just done so.
-     *
-     * @param awaitsStandby whether it has waited for seconds to prepare, commit or roll back
-     */
-    record BusySession(long id, boolean awaitsStandby) {}
-
-    /**
      * Makes later branches report their lock waits, in a product where that is optional, and logs what prevents it.
      *
      * @param onAnyVersion whether to do so even on a version that the queries can stall
@@ -91,9 +83,6 @@ public interface BranchStore {
 
     /** Returns the marks of the instances that hold a branch of this transaction open; see {@link OpenBranch#beginHeld}. */
     List<String> holders(Gid.Owner owner, TransactionId transaction);
-
-    /** Lists the sessions that have not been idle for that long. It includes at least those of this service. */
-    List<BusySession> busySessions(Duration idle);
 
     /** Whether the SQL mentions a function or view of this database that sends notifications. */
     default boolean mayNotify(String sql) {

@@ -48,6 +48,8 @@ public interface Dialect {
     /** Returns the checks of one database, on the same kind of connections. */
     DatabaseChecks checks(DataSource phaseTwo);
 
+    ServerSessions sessions();
+
     /** Returns the statements of consistent reads. */
     SnapshotSql snapshots();
 

@@ -142,8 +142,7 @@ public final class LockingSession {
                 BorrowedConnection.cleanUp(
                         connection,
                         () -> BorrowedConnection.inAutoCommit(connection, () -> {
-                            try (NetworkTimeouts.Limit limit =
-                                    NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT)) {
+                            try (NetworkTimeouts.Limit limit = NetworkTimeouts.lower(connection, Wait.STATUS)) {
                                 Sql.execute(connection, releaseSql);
                             }
                             return true;

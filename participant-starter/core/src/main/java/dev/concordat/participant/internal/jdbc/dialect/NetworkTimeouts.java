@@ -5,23 +5,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
-import javax.sql.DataSource;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
- * Limits how long the starter's own statements wait for a response. By default, drivers wait forever for a host that is lost.
- * Setting the limit sends nothing. When it expires, the driver closes the connection, but the server may still execute the
- * statement, so its result is unknown.
+ * Sets the network timeout of a {@link Wait}, which sends nothing. By default, drivers wait forever for a host that is lost. When
+ * the timeout expires, the driver closes the connection, but the server may still execute the statement.
  */
 public final class NetworkTimeouts {
-
-    /** For statements that a healthy server completes in milliseconds. It determines how soon a failover is noticed. */
-    public static final Duration SHORT = Duration.ofSeconds(5);
-
-    /** For statements whose work grows with a table, and for those that create one. */
-    public static final Duration LONG = Duration.ofSeconds(15);
 
     private static final Logger LOG = LoggerFactory.getLogger(NetworkTimeouts.class);
 
@@ -35,41 +27,38 @@ public final class NetworkTimeouts {
         void close();
     }
 
-    /** Lowers the connection's network timeout until the result is closed. A shorter timeout stays. */
-    public static Limit lower(Connection connection, Duration limit) {
-        return set(connection, limit, false);
+    /** Gives the connection the purpose's network timeout until the result is closed. A shorter timeout stays. */
+    public static Limit lower(Connection connection, Wait purpose) {
+        int millis = millis(purpose);
+        return set(connection, millis, own -> own == 0 || own > millis);
     }
 
-    /** Sets the network timeout of one of the starter's own connections until the result is closed, to at least {@link #SHORT}. */
-    public static Limit raise(Connection connection, Duration limit) {
-        return set(connection, limit.compareTo(SHORT) > 0 ? limit : SHORT, true);
+    /** Removes the timeout from one of the starter's own connections until the result is closed. A shorter one of the URL stays. */
+    public static Limit lift(Connection connection) {
+        return set(connection, 0, own -> own == millis(Wait.PHASE_TWO));
     }
 
-    /** Runs the work with at most the {@link #SHORT} timeout. */
-    public static <T> T briefly(Connection connection, Work<T> work) throws SQLException {
-        try (Limit limit = lower(connection, SHORT)) {
+    /** Like {@link #lift}, for a session that cannot be watched: its timeout is the time until a deadline. */
+    public static Limit raise(Connection connection, Duration timeLeft) {
+        int millis = (int) Math.min(timeLeft.toMillis(), Integer.MAX_VALUE);
+        return set(connection, millis, own -> own == millis(Wait.PHASE_TWO) && own < millis);
+    }
+
+    /** Runs the work with at most the purpose's network timeout. */
+    public static <T> T call(Connection connection, Wait purpose, Work<T> work) throws SQLException {
+        try (Limit limit = lower(connection, purpose)) {
             return work.run();
         }
     }
 
-    /** Returns a view of the starter's own connections in which they have the {@link #LONG} timeout. */
-    public static DataSource extended(DataSource phaseTwo) {
-        return new DelegatingDataSource(phaseTwo) {
-            @Override
-            public Connection getConnection() throws SQLException {
-                Connection connection = super.getConnection();
-                BorrowedConnection borrowed = new BorrowedConnection(connection);
-                borrowed.restoreOnClose(raise(connection, LONG));
-                return borrowed.view();
-            }
-        };
+    private static int millis(Wait purpose) {
+        return Math.toIntExact(purpose.networkTimeout().toMillis());
     }
 
-    private static Limit set(Connection connection, Duration limit, boolean mayRaise) {
-        int millis = (int) Math.min(limit.toMillis(), Integer.MAX_VALUE);
+    private static Limit set(Connection connection, int millis, IntPredicate replaces) {
         try {
             int own = connection.getNetworkTimeout();
-            if (own > 0 && own <= millis && !mayRaise) {
+            if (!replaces.test(own)) {
                 return Limit.NONE;
             }
             connection.setNetworkTimeout(Runnable::run, millis);

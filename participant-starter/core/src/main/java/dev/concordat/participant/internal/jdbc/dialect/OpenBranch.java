@@ -143,9 +143,6 @@ public interface OpenBranch {
     /** Whether the failed statement may have been executed nevertheless. */
     boolean isOutcomeUnknown(SQLException e);
 
-    /** Returns the server's id of the session, as {@link BranchStore#busySessions} lists it. */
-    long sessionId();
-
     /** Returns the statements for holding this transaction open between calls. */
     ConversationSql conversation();
 }

@@ -20,6 +20,11 @@ public final class SqlStates {
     /** MySQL's errors without a class: a full disk or table, a lock timeout, a read-only server. */
     private static final Set<Integer> TEMPORARY_ERRORS = Set.of(1021, 1114, 1205, 1290, 1836);
 
+    private static final String LOCK_NOT_AVAILABLE = "55P03";
+
+    /** MySQL's errors for a lock timeout, in general and in XA COMMIT or XA ROLLBACK. */
+    private static final Set<Integer> LOCK_TIMEOUTS = Set.of(1205, 3197);
+
     /** MariaDB's error. */
     private static final int CONNECTION_KILLED = 1927;
 
@@ -57,6 +62,24 @@ public final class SqlStates {
                 || of(e).startsWith("08")
                 || of(e).startsWith("57P")
                 || e.getErrorCode() == CONNECTION_KILLED;
+    }
+
+    /** Whether a connection has failed without a response of the server, such as that it has too many connections. */
+    public static boolean isSilence(SQLException e) {
+        return isConnectionFailure(e)
+                && e.getErrorCode() <= 0
+                && (of(e).isEmpty() || of(e).startsWith("08") || of(e).startsWith("57P"));
+    }
+
+    /** Whether the server has ended a wait for a lock. */
+    public static boolean isLockTimeout(Throwable thrown) {
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException sql
+                    && (LOCK_NOT_AVAILABLE.equals(sql.getSQLState()) || LOCK_TIMEOUTS.contains(sql.getErrorCode()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a connection of phase two broke or timed out while it was in use. */

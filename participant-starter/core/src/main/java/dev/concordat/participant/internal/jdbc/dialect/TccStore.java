@@ -44,10 +44,10 @@ public abstract class TccStore {
     protected static final String FENCE_COLUMNS = "(transaction_id, branch, participant, coordinator, kind)";
 
     /** Limits the wait for a try or handler that holds the row; the order is then retried. */
-    private static final int WAIT_SECONDS = 3;
+    private static final int WAIT_SECONDS = Wait.RECORD.serverSeconds();
 
     /** Limits each lock wait of a handler, which is then retried. */
-    protected static final int HANDLER_WAIT_SECONDS = 3;
+    protected static final int HANDLER_WAIT_SECONDS = Wait.RECORD.serverSeconds();
 
     private static final int OVERDUE_MILLIS = 1_000;
     private static final int MAX_LISTED = 10_000;

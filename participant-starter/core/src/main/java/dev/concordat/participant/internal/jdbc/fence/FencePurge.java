@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows.Branch;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
@@ -72,7 +73,11 @@ public final class FencePurge implements PurgedTable<Branch> {
 
     private BranchRows rows() {
         return new BranchRows(
-                phaseTwo, store.get().purgeSql(), store.get().table().name(), participant);
+                phaseTwo,
+                store.get().purgeSql(),
+                store.get().table().name(),
+                participant,
+                Wait.MAINTENANCE.serverSeconds());
     }
 
     @Override

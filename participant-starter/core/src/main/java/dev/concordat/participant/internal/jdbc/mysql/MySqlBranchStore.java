@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
-import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.LockWaits;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.lockwait.LockWaitWatchdog;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
@@ -11,13 +11,10 @@ import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +27,6 @@ import org.springframework.dao.DataAccessException;
 final class MySqlBranchStore implements BranchStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(MySqlBranchStore.class);
-    private static final Pattern COMMITTING =
-            Pattern.compile("\\bxa (prepare|commit|rollback) |\\binsert into \\S+" + FenceTable.NAME);
 
     private final MySqlDatabase database;
     private final XaRecover xaRecover;
@@ -141,8 +136,11 @@ final class MySqlBranchStore implements BranchStore {
     private PhaseTwoPlan.Effect finish(String command, Gid gid) {
         try {
             String sql = command + Xid.of(gid, database.schema()).sql();
-            database.writeOnPrimary(connection -> MySqlDatabase.execute(connection, sql));
-            return PhaseTwoPlan.Effect.DONE;
+            // A backup's lock delays all other commits too. Waiting here finishes the branch as soon as it is released.
+            return LockWaits.repeat(() -> {
+                database.writeOnPrimary(connection -> MySqlDatabase.execute(connection, sql));
+                return PhaseTwoPlan.Effect.DONE;
+            });
         } catch (DataAccessException e) {
             return switch (MySqlErrors.of(e)) {
                 // Finished, being finished, or still bound to its session; the next query shows which.
@@ -176,22 +174,6 @@ final class MySqlBranchStore implements BranchStore {
     @Override
     public List<String> holders(Gid.Owner owner, TransactionId transaction) {
         return MySqlConversation.holders(database, owner, transaction);
-    }
-
-    /** Only the first commit of a group shows that it waits for a replica, so the statement's text decides. */
-    @Override
-    public List<BusySession> busySessions(Duration idle) {
-        List<BusySession> busy = new ArrayList<>();
-        database.jdbc().query("show processlist", row -> {
-            long seconds = row.getLong("Time");
-            if (!"Sleep".equals(row.getString("Command")) || seconds < idle.toSeconds()) {
-                boolean commits = COMMITTING
-                        .matcher(String.valueOf(row.getString("Info")))
-                        .find();
-                busy.add(new BusySession(row.getLong("Id"), commits && seconds > 2));
-            }
-        });
-        return busy;
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.internal.MySqlReplication;
 import dev.concordat.protocol.internal.ReplicationRisk;
 import dev.concordat.protocol.internal.XaName;
+import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ final class MySqlChecks implements DatabaseChecks {
             if (findings.isEmpty()) {
                 missingPrivilege(jdbc).ifPresent(findings::add);
             }
+            HostList.problem(product.getConnection()).ifPresent(findings::add);
             if (jdbc.queryForObject("select database()", String.class) == null) {
                 findings.add(new Diagnosis(
                         "the JDBC URL names no database, so the fence table has no place",
@@ -81,7 +84,11 @@ final class MySqlChecks implements DatabaseChecks {
 
     @Override
     public DatabaseStatus check(Gid.Owner owner) {
-        var unused = database.jdbc().execute(database::leaveIfReplica);
+        // The check at the start is skipped if the database is unreachable.
+        List<Diagnosis> urlProblems = Objects.requireNonNull(database.jdbc().execute((Connection connection) -> {
+            var unused = database.leaveIfReplica(connection);
+            return HostList.problem(connection).stream().toList();
+        }));
         if (!hasFence()) {
             return new DatabaseStatus(DatabaseStatus.UNLIMITED, List.of(), List.of(missingFence()), 0);
         }
@@ -92,7 +99,7 @@ final class MySqlChecks implements DatabaseChecks {
                 .toList();
         long oldest =
                 listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
-        return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, List.of(), oldest);
+        return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, urlProblems, oldest);
     }
 
     private boolean hasFence() {
@@ -101,6 +108,9 @@ final class MySqlChecks implements DatabaseChecks {
         } catch (DataAccessException e) {
             if (MySqlErrors.isTableUnavailable(e)) {
                 return false;
+            }
+            if (MySqlErrors.of(e) == MySqlErrors.LOCK_TIMEOUT) {
+                return true;
             }
             throw e;
         }

@@ -122,10 +122,15 @@ final class MySqlDatabase {
      */
     void writeOnPrimary(Write write) {
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+            PhysicalConnection checked = PhysicalConnection.find(connection);
+            Sessions.Session session = sessions.of(checked);
             if (leaveIfReplica(connection)) {
-                throw new SQLException("The database is a read-only replica", SqlStates.READ_ONLY_TRANSACTION);
+                throw new SQLException("The database is read-only or a replica", SqlStates.READ_ONLY_TRANSACTION);
             }
-            Sessions.Session session = sessions.of(PhysicalConnection.find(connection));
+            // Connector/J returns to the first of several hosts after any statement.
+            if (checked != null && !session.equals(sessions.of(PhysicalConnection.find(connection)))) {
+                throw new SQLException("The driver has switched to another server", "08006");
+            }
             if (!session.onPrimary) {
                 epoch.incrementAndGet();
                 session.onPrimary = true;
@@ -149,7 +154,8 @@ final class MySqlDatabase {
     }
 
     static boolean isReplica(Connection connection) throws SQLException {
-        return Sql.query(connection, "select " + IS_REPLICA, row -> row.next() && row.getBoolean(1));
+        return Sql.query(connection, "select " + IS_REPLICA, row -> row.next() && row.getBoolean(1))
+                || HostList.leadsToReplica(connection);
     }
 
     /** Sends a statement that is not DML. */

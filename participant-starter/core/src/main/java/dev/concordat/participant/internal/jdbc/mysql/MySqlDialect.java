@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.ServerSessions;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
@@ -75,6 +76,11 @@ public final class MySqlDialect implements Dialect {
     @Override
     public DatabaseChecks checks(DataSource phaseTwo) {
         return new MySqlChecks(new MySqlDatabase(phaseTwo));
+    }
+
+    @Override
+    public ServerSessions sessions() {
+        return new MySqlSessions();
     }
 
     @Override

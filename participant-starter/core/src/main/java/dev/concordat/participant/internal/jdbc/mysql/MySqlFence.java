@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.sql.Connection;
@@ -18,15 +19,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** The fence table in MySQL or MariaDB. Rows are changed only by their key: a scan would wait for prepared branches. */
 final class MySqlFence implements FenceStore {
 
-    private static final int PURGE_TIMEOUT_SECONDS = 10;
-
     private final MySqlDatabase database;
     private final JdbcTemplate purge;
 
     MySqlFence(MySqlDatabase database) {
         this.database = database;
         this.purge = new JdbcTemplate(database.dataSource());
-        purge.setQueryTimeout(PURGE_TIMEOUT_SECONDS);
+        purge.setQueryTimeout(Wait.MAINTENANCE.serverSeconds());
     }
 
     @Override

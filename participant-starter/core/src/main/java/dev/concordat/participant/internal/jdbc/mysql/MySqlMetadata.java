@@ -94,10 +94,11 @@ final class MySqlMetadata {
     }
 
     private static Login login(Connection connection) throws SQLException {
+        boolean replicates = HostList.leadsToReplica(connection);
         return Sql.query(connection, LOGIN, row -> {
             row.next();
             long server = Long.parseUnsignedLong(XaNames.hash(row.getString(1)), 16);
-            return new Login(server, row.getString(2), row.getString(3), row.getBoolean(4));
+            return new Login(server, row.getString(2), row.getString(3), row.getBoolean(4) || replicates);
         });
     }
 

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.client.socket.Writer;
+import org.mariadb.jdbc.export.HaMode;
 import org.springframework.util.ClassUtils;
 
 /** The connection of one of the two drivers. No method sends anything. */
@@ -43,6 +44,14 @@ interface PhysicalConnection {
 
     /** Whether the driver repeats an open transaction in a new session after it has lost the old one. */
     default boolean replaysTransactions() {
+        return false;
+    }
+
+    /** Whether the URL lets the driver choose among several servers. */
+    boolean hasSeveralHosts();
+
+    /** Whether one broken connection makes the driver avoid its host in all connections of the JVM. */
+    default boolean deniesHosts() {
         return false;
     }
 
@@ -101,6 +110,16 @@ interface PhysicalConnection {
         @Override
         public boolean replaysTransactions() {
             return driver.getContext().getConf().transactionReplay();
+        }
+
+        @Override
+        public boolean hasSeveralHosts() {
+            return driver.getContext().getConf().addresses().size() > 1;
+        }
+
+        @Override
+        public boolean deniesHosts() {
+            return hasSeveralHosts() && driver.getContext().getConf().haMode() != HaMode.NONE;
         }
 
         /** The driver offers the socket's writer only to a message. This one fails, so that the driver reads no response. */
@@ -164,6 +183,12 @@ interface PhysicalConnection {
         @Override
         public boolean isReadOnly() throws SQLException {
             return driver.isReadOnly(false);
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // A connection to one host is its own active connection.
+        public boolean hasSeveralHosts() {
+            return driver.getActiveMySQLConnection() != driver;
         }
 
         @Override

@@ -22,8 +22,7 @@ final class ReplicationChannels {
         }
         try {
             boolean mariaDb = login.get(0).contains("MariaDB");
-            return Rows.all(connection, mariaDb ? "show all replicas status" : "show replica status")
-                            .isEmpty()
+            return list(connection, mariaDb).isEmpty()
                     ? Optional.empty()
                     : Optional.of("it has a replication channel. If it is the primary, run RESET REPLICA ALL there");
         } catch (SQLException e) {
@@ -37,6 +36,10 @@ final class ReplicationChannels {
                                     + " grant it REPLICA MONITOR (MariaDB) or REPLICATION CLIENT (MySQL)")
                     : Optional.empty();
         }
+    }
+
+    static List<List<String>> list(Connection connection, boolean mariaDb) throws SQLException {
+        return Rows.all(connection, mariaDb ? "show all replicas status" : "show replica status");
     }
 
     /** Uses only what every user may see. {@code Slave_connections} is no evidence: it counts the replicas of this server. */

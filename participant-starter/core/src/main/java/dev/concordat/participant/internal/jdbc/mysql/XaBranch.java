@@ -273,11 +273,6 @@ final class XaBranch implements OpenBranch {
     }
 
     @Override
-    public long sessionId() {
-        return statementWait.backend();
-    }
-
-    @Override
     public ConversationSql conversation() {
         return transaction.conversation();
     }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.pool;
 
 import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,7 +55,6 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
     final class Unpooled extends AbstractDataSource {
 
         private static final Logger LOG = LoggerFactory.getLogger(DedicatedPool.class);
-        private static final int LOGIN_TIMEOUT_SECONDS = 30;
 
         /** A pool opens one connection at a time, so a login at a lost host would delay those at its successor. */
         private static final int NEXT_ATTEMPT_SECONDS = 3;
@@ -67,8 +67,8 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
 
         @Override
         public Connection getConnection() throws SQLException {
-            CompletableFuture<Connection> result =
-                    new CompletableFuture<Connection>().orTimeout(LOGIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            CompletableFuture<Connection> result = new CompletableFuture<Connection>()
+                    .orTimeout(Wait.LOGIN.networkTimeout().toSeconds(), TimeUnit.SECONDS);
             try {
                 return FilterBypass.wrap(awaitFirst(result));
             } catch (ExecutionException e) {

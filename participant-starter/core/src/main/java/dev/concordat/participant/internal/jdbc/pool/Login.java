@@ -1,14 +1,19 @@
 package dev.concordat.participant.internal.jdbc.pool;
 
 import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
+import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -95,10 +100,20 @@ public record Login(@Nullable String user, ConnectionSupplier connector) {
         });
     }
 
+    /** Returns a login whose waits for locks the server ends after the purpose's limit. */
+    public Login limitingLockWaits(Wait purpose) {
+        return then(connection -> {
+            Optional<Dialect> dialect = new Dialects().ofProduct(connection);
+            if (dialect.isPresent()) {
+                dialect.get().sessions().limitLockWaits(FilterBypass.wrap(connection), purpose.serverSeconds());
+            }
+        });
+    }
+
     /** Opens a connection in auto-commit mode that may write and has a network timeout, whatever the pool's defaults are. */
     public Connection open() throws SQLException {
         return then(connection -> {
-                    var unused = NetworkTimeouts.lower(connection, NetworkTimeouts.SHORT);
+                    var unused = NetworkTimeouts.lower(connection, Wait.PHASE_TWO);
                     // This commits the initialization SQL.
                     connection.setAutoCommit(true);
                     if (connection.isReadOnly()) {

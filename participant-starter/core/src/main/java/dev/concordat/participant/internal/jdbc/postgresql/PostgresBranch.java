@@ -285,11 +285,6 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public long sessionId() {
-        return statementWait.backend();
-    }
-
-    @Override
     public ConversationSql conversation() {
         return CONVERSATION;
     }

@@ -13,7 +13,6 @@ import dev.concordat.participant.internal.transaction.branch.InstanceTag;
 import dev.concordat.participant.internal.transaction.branch.PhaseTwoPlan;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -23,15 +22,6 @@ import org.springframework.dao.DataAccessException;
 
 /** The branches of one PostgreSQL database. A gid is the name of the prepared transaction as it is. */
 final class PostgresBranchStore implements BranchStore {
-
-    private static final String BUSY_SESSIONS = """
-            select pid, wait_event = 'SyncRep' and usename = session_user
-                        and clock_timestamp() - state_change > interval '2 seconds' as awaits_standby
-            from pg_catalog.pg_stat_activity
-            where datname = current_database()
-              and not coalesce(starts_with(state, 'idle')
-                               and clock_timestamp() - state_change > ? * interval '1 millisecond', false)
-            """;
 
     private final DataSource phaseTwo;
     private final PreparedTransactions prepared;
@@ -155,16 +145,6 @@ final class PostgresBranchStore implements BranchStore {
         return PostgresConversation.holders(IndependentJdbc.of(phaseTwo), transaction).stream()
                 .filter(mark -> !InstanceTag.isForeign(mark, owner.participant()))
                 .toList();
-    }
-
-    /** A session whose state is hidden or not tracked counts as busy. */
-    @Override
-    public List<BusySession> busySessions(Duration idle) {
-        return IndependentJdbc.of(phaseTwo)
-                .query(
-                        BUSY_SESSIONS,
-                        (row, number) -> new BusySession(row.getLong("pid"), row.getBoolean("awaits_standby")),
-                        idle.toMillis());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import java.sql.Connection;
@@ -20,8 +21,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** The fence table in PostgreSQL. */
 final class PostgresFence implements FenceStore {
 
-    private static final int PURGE_TIMEOUT_SECONDS = 10;
-
     private final JdbcOperations jdbc;
     private final JdbcTemplate purge;
     private final FenceLocation fence;
@@ -32,7 +31,7 @@ final class PostgresFence implements FenceStore {
         this.purge = new JdbcTemplate(phaseTwo);
         this.fence = new FenceLocation(phaseTwo);
         this.schema = new PostgresFenceSchema(phaseTwo);
-        purge.setQueryTimeout(PURGE_TIMEOUT_SECONDS);
+        purge.setQueryTimeout(Wait.MAINTENANCE.serverSeconds());
     }
 
     @Override

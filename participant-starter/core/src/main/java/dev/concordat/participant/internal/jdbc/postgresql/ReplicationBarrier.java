@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.internal.id.TransactionIds;
@@ -22,7 +23,6 @@ import org.springframework.jdbc.core.JdbcOperations;
  */
 final class ReplicationBarrier {
 
-    private static final int TIMEOUT_SECONDS = 2;
     private static final TransactionIds IDS = new TransactionIds(Clock.systemUTC());
     private static final String WARNING_CLASS = "01";
     private static final String STANDBYS = "select pg_catalog.current_setting('synchronous_standby_names')";
@@ -49,7 +49,7 @@ final class ReplicationBarrier {
     private static boolean commit(Connection connection, String sql) throws SQLException {
         return BorrowedConnection.inTransaction(connection, () -> {
             try (Statement statement = connection.createStatement()) {
-                statement.setQueryTimeout(TIMEOUT_SECONDS);
+                statement.setQueryTimeout(Wait.REPLICATION_BARRIER.serverSeconds());
                 // The warning of a canceled wait must reach the driver.
                 statement.execute("set local client_min_messages = warning; " + sql);
                 return !mayHaveBeenCanceled(statement);

@@ -19,9 +19,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 public final class BranchRows {
 
-    /** The first read after a start may have to pass the index entries of all rows deleted since the last vacuum. */
-    private static final int TIMEOUT_SECONDS = 60;
-
     private final JdbcTemplate jdbc;
     private final PurgeSql sql;
     private final String table;
@@ -35,12 +32,13 @@ public final class BranchRows {
      */
     public record Branch(String transaction, String branch, String detail, Duration age, boolean invalid) {}
 
-    public BranchRows(DataSource dataSource, PurgeSql sql, String table, ParticipantName participant) {
+    public BranchRows(
+            DataSource dataSource, PurgeSql sql, String table, ParticipantName participant, int timeoutSeconds) {
         this.jdbc = new JdbcTemplate(dataSource);
         this.sql = sql;
         this.table = table;
         this.participant = participant.value();
-        jdbc.setQueryTimeout(TIMEOUT_SECONDS);
+        jdbc.setQueryTimeout(timeoutSeconds);
     }
 
     /**

@@ -93,7 +93,9 @@ public final class ParticipantHealth {
             }
             details.put("prepared", databaseStatus.prepared().size());
             details.put("oldestInDoubtSeconds", databaseStatus.oldestSeconds());
+            // Long waits may have taken all connections of phase two.
             List<String> unfinishable = entry.database().mayHavePreparedBranches()
+                            && !entry.database().watch().hasLongWaits()
                     ? entry.database().unfinishable()
                     : List.of();
             if (!unfinishable.isEmpty()) {

@@ -41,8 +41,9 @@ public final class PhaseTwo implements AutoCloseable {
     private final Duration defaultTimeout;
     private final int threadsPerLane;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
-    /** The votes in progress. A repeated order waits for the first, so that a slow vote occupies only one thread. */
-    private final ConcurrentMap<BranchKey, FutureTask<OrderResult>> votes = new ConcurrentHashMap<>();
+    /** The orders in progress. A repeated order waits for the first, so that a slow branch occupies only one thread. */
+    private final ConcurrentMap<Map.Entry<Order, BranchKey>, FutureTask<OrderResult>> running =
+            new ConcurrentHashMap<>();
 
     private final ThreadFactory threadFactory = DaemonThreads.numbered("concordat-phase-two-");
 
@@ -67,12 +68,7 @@ public final class PhaseTwo implements AutoCloseable {
 
     /** Executes the order with a different timeout. Work that takes longer continues in the background. */
     public Map<BranchKey, OrderResult> execute(Order order, Collection<BranchKey> branches, Duration timeout) {
-        return run(
-                order,
-                branches,
-                branch ->
-                        order == Order.PREPARE ? startVote(branch) : start(branch, () -> router.execute(order, branch)),
-                timeout);
+        return run(order, branches, branch -> startOnce(order, branch), timeout);
     }
 
     /**
@@ -102,15 +98,16 @@ public final class PhaseTwo implements AutoCloseable {
         return rolledBack;
     }
 
-    private FutureTask<OrderResult> startVote(BranchKey branch) {
+    private FutureTask<OrderResult> startOnce(Order order, BranchKey branch) {
+        Map.Entry<Order, BranchKey> key = Map.entry(order, branch);
         FutureTask<OrderResult> task = new FutureTask<>(() -> {
             try {
-                return router.execute(Order.PREPARE, branch);
+                return router.execute(order, branch);
             } finally {
-                votes.remove(branch);
+                running.remove(key);
             }
         });
-        FutureTask<OrderResult> earlier = votes.putIfAbsent(branch, task);
+        FutureTask<OrderResult> earlier = running.putIfAbsent(key, task);
         if (earlier != null) {
             return earlier;
         }
@@ -119,7 +116,7 @@ public final class PhaseTwo implements AutoCloseable {
             accepted = trySubmit(branch, task);
         } finally {
             if (!accepted) {
-                votes.remove(branch);
+                running.remove(key);
             }
         }
         return task;

@@ -112,6 +112,22 @@ class PhaseTwoTest {
     }
 
     @Test
+    void repeatedCommitOfASlowBranchHoldsBackNoOtherBranch() {
+        BranchKey inSameLane = new BranchKey(T, new BranchId("6.dstuck"));
+        try (PhaseTwo phaseTwo = new PhaseTwo(resource, 2, Duration.ofSeconds(30))) {
+            for (int i = 0; i < 3; i++) {
+                phaseTwo.execute(Order.COMMIT, List.of(STUCK), Duration.ZERO);
+            }
+
+            assertThat(phaseTwo.execute(Order.COMMIT, List.of(inSameLane)).values())
+                    .extracting(OrderResult::result)
+                    .containsExactly(CommitResult.DONE);
+        } finally {
+            release.countDown();
+        }
+    }
+
+    @Test
     void prepareAfterAFinishedOneReachesTheResourceAgain() {
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 1, Duration.ofMinutes(1))) {
             phaseTwo.execute(Order.PREPARE, List.of(FINE));

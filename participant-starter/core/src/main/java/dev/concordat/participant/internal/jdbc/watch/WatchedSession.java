@@ -1,7 +1,9 @@
-package dev.concordat.participant.internal.jdbc.branch;
+package dev.concordat.participant.internal.jdbc.watch;
 
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,35 +20,68 @@ public final class WatchedSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchedSession.class);
 
-    private final DatabaseIdentity database;
+    private final Wait purpose;
+    private final ConnectionMetadata session;
     private final DriverView driver;
+    private final Duration timeLeft;
     private final Consumer<WatchedSession> onEnd;
     private final long startNanos = System.nanoTime();
     private final CountDownLatch lost = new CountDownLatch(1);
+    private volatile boolean stalled;
     private boolean ended;
     private @Nullable String lossReason;
 
-    WatchedSession(DatabaseIdentity database, DriverView driver, Consumer<WatchedSession> onEnd) {
-        this.database = database;
+    WatchedSession(
+            Wait purpose,
+            ConnectionMetadata session,
+            DriverView driver,
+            Duration timeLeft,
+            Consumer<WatchedSession> onEnd) {
+        this.purpose = purpose;
+        this.session = session;
         this.driver = driver;
+        this.timeLeft = timeLeft;
         this.onEnd = onEnd;
     }
 
-    DatabaseIdentity database() {
-        return database;
+    Wait purpose() {
+        return purpose;
     }
 
-    Duration age() {
+    DatabaseIdentity database() {
+        return session.database();
+    }
+
+    public Duration age() {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    /** Ends the wait, because no response will arrive. Does nothing after {@link #end}, when the connection may have another user. */
-    synchronized void markLost(String reason) {
-        if (!ended && lossReason == null) {
-            lossReason = reason;
-            lost.countDown();
-            closeSocket(driver);
+    /** The application's statements may take any time, and a session that is cut needs no further evidence. */
+    boolean isLong() {
+        return purpose.cut() != Wait.Cut.SERVER_REPLACED && lost.getCount() > 0 && age().compareTo(Wait.NOTABLE) >= 0;
+    }
+
+    SessionRule.Waiting describe() {
+        return new SessionRule.Waiting(purpose, session, driver.sessionId(session), age(), timeLeft);
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    void setStalled(boolean now) {
+        stalled = now;
+    }
+
+    /** Ends the wait. Returns false if it has ended already, after which the connection may have another user. */
+    synchronized boolean cut(String reason) {
+        if (ended || lossReason != null) {
+            return false;
         }
+        lossReason = reason;
+        lost.countDown();
+        closeSocket(driver);
+        return true;
     }
 
     /** Makes a thread that waits for the session fail, if the driver allows that. Closing a TLS socket can block. */
@@ -61,10 +96,10 @@ public final class WatchedSession {
                 }));
     }
 
-    /** Waits until the server no longer executes the session's statement, or until the session has reached that age. */
-    void awaitLoss(Duration maxAge) {
+    /** Waits without a connection until the server no longer executes the statement, or the watch has had time to end it. */
+    public void awaitLoss() {
         try {
-            var unused = lost.await(maxAge.minus(age()).toMillis(), TimeUnit.MILLISECONDS);
+            var unused = lost.await(timeLeft.plus(Wait.SILENCE).minus(age()).toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
