@@ -102,7 +102,7 @@ class DefaultClusterChangeIT {
                         BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("default-change")),
                         Duration.ofMinutes(10),
                         System::nanoTime,
-                        new TransactionRules(true, PrepareMode.ON_REQUEST),
+                        new TransactionRules(true, PrepareMode.ON_RETURN),
                         new OwningCluster("one", true, true))
                 .bind();
         try {
