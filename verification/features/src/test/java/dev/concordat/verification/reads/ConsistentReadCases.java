@@ -314,19 +314,19 @@ abstract class ConsistentReadCases {
 
     @Test
     void calleeWithoutEchoFailsTheReadAtAnyDepth() throws IOException {
-        HttpServer older = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        older.createContext("/", exchange -> {
+        HttpServer plain = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        plain.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
-        older.start();
+        plain.start();
         try {
             assertThatThrownBy(() ->
-                            read(() -> front.call(a, "via/" + older.getAddress().getPort() + "/jdbc")))
+                            read(() -> front.call(a, "via/" + plain.getAddress().getPort() + "/jdbc")))
                     .hasMessageContaining("did not confirm the snapshot")
-                    .hasMessageContaining("older starter");
+                    .hasMessageContaining("It has no starter");
         } finally {
-            older.stop(0);
+            plain.stop(0);
         }
     }
 
