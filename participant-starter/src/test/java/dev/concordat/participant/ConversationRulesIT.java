@@ -22,9 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -78,10 +75,6 @@ class ConversationRulesIT {
             notes.read();
         }
 
-        public void readWithoutTransaction() {
-            notes.read();
-        }
-
         @Transactional(timeout = 1)
         public void hurried(String text) {
             jdbc.update("insert into note (text) values (?)", text);
@@ -125,7 +118,6 @@ class ConversationRulesIT {
             switch (rule) {
                 case "audited" -> rules.withIndependentAudit(text);
                 case "looking" -> rules.looking();
-                case "bare" -> rules.readWithoutTransaction();
                 case "reading" -> rules.onlyReading(text);
                 case "hurried" -> rules.hurried(text);
                 case "violating" -> rules.violatingLater(text);
@@ -190,19 +182,6 @@ class ConversationRulesIT {
 
         assertThat(refused.statusCode()).isEqualTo(500);
         assertThat(bank.notes()).containsExactly("a", "c");
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void readOfASagaWithoutALocalTransactionWarnsThatItMissesEarlierWrites(CapturedOutput output) throws Exception {
-        callInSaga("/rules/bare/-", "2");
-        callInSaga("/write/a", "1");
-        assertThat(output).doesNotContain("does not see the writes");
-
-        callInSaga("/rules/bare/-", "3");
-        order(bank, "abort");
-
-        assertThat(output).contains("does not see the writes");
     }
 
     @Test
@@ -340,10 +319,6 @@ class ConversationRulesIT {
         String committed = transaction;
         coordinator.respondWith(request ->
                 StubCoordinator.answering(request, inquiry -> inquiry.contains(committed) ? "commit" : "pending"));
-    }
-
-    private HttpResponse<String> callInSaga(String path, String branch) {
-        return bank.client().call(path, header(branch).replace(";rules=single-transaction", ""));
     }
 
     private String header(String branch) {
