@@ -213,8 +213,7 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                 ? ""
                 : Paragraph.of(
                         "Undecided branches could not be listed at " + String.join(", ", unchecked)
-                                + ". Name every node in --coordinator, because the token is sent only to those. Older"
-                                + " versions keep no such list.",
+                                + ". Name every node in --coordinator, because the token is sent only to those.",
                         "");
     }
 }

@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that a problem's type URL opens without authentication, and that older starters still get the type they know.
- */
+/** Tests that a problem's type URL opens without authentication. */
 @SequentialApplicationTests
 @Tag("regular")
 class ProblemPagesTest {

@@ -60,7 +60,7 @@ public final class ReceiptsHeader {
         return sums;
     }
 
-    /** Returns the detail of a holder's vote.  The coordinators relay it unread. */
+    /** Returns the detail of a holder's vote. The coordinators relay it unread. */
     public static String voteDetail(long sum) {
         return "receipts=" + HEX.toHexDigits(sum);
     }

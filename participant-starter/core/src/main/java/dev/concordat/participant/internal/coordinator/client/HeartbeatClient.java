@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Sends heartbeat reports.  Thread-safe. */
+/** Sends heartbeat reports. Thread-safe. */
 public final class HeartbeatClient {
 
     private static final int OK = 200;

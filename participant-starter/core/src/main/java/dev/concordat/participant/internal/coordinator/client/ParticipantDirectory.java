@@ -53,7 +53,7 @@ public final class ParticipantDirectory {
                 .orElseGet(List::of);
     }
 
-    /** Sends the report to every node, because each has its own console.  */
+    /** Sends the report to every node, because each has its own console. */
     public void report(OpenReport report) {
         transport.broadcast(OpenReport.PATH, Json.wire().write(report), Duration.ofSeconds(1), ignored -> {});
     }

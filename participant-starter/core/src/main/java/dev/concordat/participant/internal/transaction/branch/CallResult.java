@@ -100,7 +100,7 @@ public record CallResult(
         }
         return entry.vote() == null && !receipts.containsKey(entry.branch())
                 ? Optional.of(entry.participant() + ", or a service on the way to it, sends no receipts."
-                        + " A plain REST caller needs a starter of 0.6 or later there")
+                        + " A plain REST caller needs them for every held branch")
                 : Optional.empty();
     }
 
