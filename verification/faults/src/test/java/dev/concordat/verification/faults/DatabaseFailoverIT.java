@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.verification.stack.AuditCommand;
 import dev.concordat.verification.stack.host.Host;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -67,11 +65,17 @@ class DatabaseFailoverIT {
 
     @Test
     void mySql() throws IOException {
-        Path home = Path.of(Objects.requireNonNull(
-                System.getenv("MYSQL_SERVER_HOME"), "export MYSQL_SERVER_HOME=$(.ci/mysql 8.4)"));
         try (DatabaseHosts hosts = new DatabaseHosts();
-                FailoverSite site = new FailoverSite("mysql", new MySqlCluster(hosts, home))) {
+                FailoverSite site = new FailoverSite("mysql", new MySqlCluster(hosts))) {
             EVENTS.forEach(event -> run("mysql", hosts, site, event));
+        }
+    }
+
+    @Test
+    void mariaDb() throws IOException {
+        try (DatabaseHosts hosts = new DatabaseHosts();
+                FailoverSite site = new FailoverSite("mariadb", new MariaDbCluster(hosts))) {
+            EVENTS.forEach(event -> run("mariadb", hosts, site, event));
         }
     }
 

@@ -58,37 +58,49 @@ final class FailoverSite implements AutoCloseable {
         execute(stockDatabase(), Entries.SCHEMA);
         coordinator = SharedServers.loneCoordinator(this.name + "-coordinator", directory, reaper);
         coordinator.start();
-        List<Path> classPath = ServiceJar.classPath().stream()
-                .filter(entry ->
-                        !UNUSED.matcher(String.valueOf(entry.getFileName())).find())
-                .toList();
-        Path jar = ServiceJar.of(FaultApplication.class, classPath, directory);
+        Path jar = serviceJar(directory);
         order = start("order", jar, orders.url(), List.of());
         stock = start("stock", jar, replicated.url(), replicated.jvmOptions());
         List.of(coordinator, order, stock).forEach(JavaProcess::awaitReady);
     }
 
+    static Path serviceJar(Path directory) {
+        List<Path> classPath = ServiceJar.classPath().stream()
+                .filter(entry ->
+                        !UNUSED.matcher(String.valueOf(entry.getFileName())).find())
+                .toList();
+        return ServiceJar.of(FaultApplication.class, classPath, directory);
+    }
+
     private JavaProcess start(String service, Path jar, String jdbcUrl, List<String> jvmOptions) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("spring.application.name", service);
+        settings.put("spring.datasource.url", jdbcUrl);
+        settings.put("concordat.coordinator.urls", coordinator.url().toString());
+        // A commit does not wait long for a service or database that a test has stopped.
+        settings.put("concordat.await-completion", "1s");
+        // Patroni starts with asynchronous replication, which the audit must report.
+        settings.put("concordat.participant.asynchronous-replicas", "allow");
+        return startService(name + "-" + service, jar, jvmOptions, settings, reaper);
+    }
+
+    /** Starts a {@link FaultApplication} on a free port. {@code own} has at least its name, its database and its coordinator. */
+    static JavaProcess startService(
+            String name, Path jar, List<String> jvmOptions, Map<String, String> own, ProcessReaper reaper) {
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", String.valueOf(url.getPort()));
-        settings.put("spring.application.name", service);
         settings.put("spring.main.sources", JdbcEntries.class.getName());
         settings.put("spring.autoconfigure.exclude", "");
-        settings.put("spring.datasource.url", jdbcUrl);
         settings.put("spring.datasource.username", ReplicatedDatabase.USER);
         settings.put("spring.datasource.password", ReplicatedDatabase.PASSWORD);
         settings.put("spring.datasource.hikari.maximum-pool-size", "20");
         settings.put("spring.http.clients.read-timeout", "10s");
-        // A commit does not wait long for a service or database that a test has stopped.
-        settings.put("concordat.await-completion", "1s");
-        settings.put("concordat.coordinator.urls", coordinator.url().toString());
         settings.put("concordat.propagation.hosts", "127.0.0.1");
-        // Patroni starts with asynchronous replication, which the audit must report.
-        settings.put("concordat.participant.asynchronous-replicas", "allow");
         settings.put("concordat.participant.missing-transactional", "allow");
-        return ServiceProcess.start(name + "-" + service, jar, jvmOptions, settings, url, reaper);
+        settings.putAll(own);
+        return ServiceProcess.start(name, jar, jvmOptions, settings, url, reaper);
     }
 
     Database stockDatabase() {

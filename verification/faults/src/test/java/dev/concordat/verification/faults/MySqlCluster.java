@@ -11,6 +11,7 @@ import dev.concordat.verification.support.Database;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -46,15 +47,14 @@ final class MySqlCluster implements ReplicatedDatabase {
             "--super-read-only=ON");
 
     private final DatabaseHosts hosts;
-    private final Path home;
+    private final Path home = home();
     private Host primary;
 
     /** A rebuilt server needs a new id, or it would skip what its predecessor has written. */
     private int servers;
 
-    MySqlCluster(DatabaseHosts hosts, Path home) {
+    MySqlCluster(DatabaseHosts hosts) {
         this.hosts = hosts;
-        this.home = home;
         this.primary = hosts.all().getFirst();
         Shell.runWithInput(
                 "",
@@ -64,6 +64,11 @@ final class MySqlCluster implements ReplicatedDatabase {
         hosts.all().forEach(this::awaitStart);
         promote(primary, others(primary));
         awaitReplicas();
+    }
+
+    static Path home() {
+        return Path.of(Objects.requireNonNull(
+                System.getenv("MYSQL_SERVER_HOME"), "export MYSQL_SERVER_HOME=$(.ci/mysql 8.4)"));
     }
 
     private List<String> mysqld(String data, List<String> options) {

@@ -54,6 +54,11 @@ public final class LocalMySql implements MySqlServer {
         }
     }
 
+    /** Returns the installation of the bundled MariaDB. */
+    public static Path bundledHome() throws IOException {
+        return MySqlBinaries.bundled();
+    }
+
     /** Starts a new server of the installation in {@code home}, whichever one the other tests use. */
     public static LocalMySql start(Path home, int port, String... options) {
         try {

@@ -54,7 +54,7 @@ final class MySqlBinaries {
         return installed.isPresent() ? installed.get() : bundled();
     }
 
-    private static Path bundled() throws IOException {
+    static Path bundled() throws IOException {
         URL server = MySqlBinaries.class.getResource("/" + BUNDLED + "bin/mariadbd");
         if (server == null || !isBundledPlatform()) {
             throw new IllegalStateException("No MariaDB binaries for this platform are on the class path. Set -D"
