@@ -1,14 +1,19 @@
 package dev.concordat.participant.internal.adapter.hibernate;
 
 import dev.concordat.participant.LastWriterWins;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.RowLockSql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.Overwrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.hibernate.StaleStateException;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -34,11 +39,11 @@ final class LostUpdateGuard implements PostLoadEventListener, FlushEntityEventLi
 
     private static final long serialVersionUID = 1L;
 
-    private final transient RowSql.Server server;
+    private final transient RowLockSql locks;
     private final transient Map<EntityPersister, Optional<RowCheck>> checks = new ConcurrentHashMap<>();
 
-    private LostUpdateGuard(RowSql.Server server) {
-        this.server = server;
+    private LostUpdateGuard(RowLockSql locks) {
+        this.locks = locks;
     }
 
     static void register(SessionFactoryImplementor factory) {
@@ -46,13 +51,22 @@ final class LostUpdateGuard implements PostLoadEventListener, FlushEntityEventLi
         if (Listeners.contains(listeners, EventType.PRE_UPDATE, LostUpdateGuard.class)) {
             return;
         }
-        RowSql.Server.of(factory.getJdbcServices().getDialect()).ifPresent(server -> {
-            LostUpdateGuard guard = new LostUpdateGuard(server);
+        dialectOf(factory).ifPresent(dialect -> {
+            LostUpdateGuard guard = new LostUpdateGuard(dialect.rowLocks());
             // Before the application's callbacks, which can send statements.
             listeners.prependListeners(EventType.POST_LOAD, guard);
             listeners.appendListeners(EventType.FLUSH_ENTITY, guard);
             listeners.appendListeners(EventType.PRE_UPDATE, guard);
         });
+    }
+
+    /** Hibernate names its dialects after their products, and an application's dialect extends one of them. */
+    private static Optional<Dialect> dialectOf(SessionFactoryImplementor factory) {
+        Dialects dialects = new Dialects();
+        return Stream.<Class<?>>iterate(
+                        factory.getJdbcServices().getDialect().getClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> dialects.forProduct(type.getSimpleName().replace("Dialect", "")).stream())
+                .findFirst();
     }
 
     @Override
@@ -104,7 +118,7 @@ final class LostUpdateGuard implements PostLoadEventListener, FlushEntityEventLi
         boolean unguarded = persister.getMappedClass().isAnnotationPresent(LastWriterWins.class)
                 || persister.optimisticLockStyle().isAllOrDirty()
                 || persister.getIdentifierTableDetails().getTableName().startsWith("(");
-        return unguarded ? Optional.empty() : Optional.of(new RowCheck(persister, new RowSql(persister, server)));
+        return unguarded ? Optional.empty() : Optional.of(new RowCheck(persister, new RowSql(persister, locks)));
     }
 
     private static void checkAll(

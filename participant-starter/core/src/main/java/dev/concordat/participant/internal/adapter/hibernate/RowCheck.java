@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.hibernate;
 
+import dev.concordat.participant.internal.jdbc.dialect.RowLockSql.Writer;
 import dev.concordat.participant.internal.transaction.context.SentStatements;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -26,12 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowCheck {
 
-    /** MariaDB's error for a row that has changed since the snapshot, with {@code innodb_snapshot_isolation}. */
-    private static final int RECORD_CHANGED = 1020;
-
-    private static final String HAS_TRIGGERS =
-            "select exists (select 1 from information_schema.triggers where trigger_schema = database())";
-
     private final EntityPersister persister;
     private final RowSql sql;
     private final List<ComparedColumn> columns;
@@ -57,7 +52,7 @@ final class RowCheck {
             try {
                 differences = lockAndCompare(part, query);
             } catch (JDBCException e) {
-                if (sql.server() == RowSql.Server.MYSQL && e.getErrorCode() == RECORD_CHANGED) {
+                if (sql.locks().isChangedSinceSnapshot(e.getSQLException())) {
                     return Optional.of(part.get(0));
                 }
                 throw e;
@@ -133,10 +128,10 @@ final class RowCheck {
 
     private boolean isFromOtherTransaction(Difference difference, RowQuery query, SentStatements.Position now) {
         LoadedRow row = difference.row();
-        if (sql.server() == RowSql.Server.POSTGRESQL) {
-            return !isStillCached(row, query.session()) && !isOwnVersion(difference, query);
+        Writer writer = sql.locks().writer();
+        if (writer instanceof Writer.InRow inRow) {
+            return !isStillCached(row, query.session()) && !isOwnVersion(inRow, difference, query);
         }
-        // InnoDB does not reveal a row's writer. Its snapshot has this transaction's writes, and no later commit.
         ComparedColumn column = difference.column();
         boolean isInSnapshot = query.run(
                 sql.read(List.of(column.mapping()), 1),
@@ -146,7 +141,7 @@ final class RowCheck {
         return !isInSnapshot
                 || !(wasReadFromSnapshot(row, query.session())
                         || isStillCached(row, query.session())
-                        || mayHaveWritten(row.loadedAt(), now, query));
+                        || mayHaveWritten((Writer.BySnapshot) writer, row.loadedAt(), now, query));
     }
 
     private static boolean wasReadFromSnapshot(LoadedRow row, SharedSessionContractImplementor session) {
@@ -170,14 +165,15 @@ final class RowCheck {
                         != null;
     }
 
-    private boolean isOwnVersion(Difference difference, RowQuery query) {
+    private boolean isOwnVersion(Writer.InRow writer, Difference difference, RowQuery query) {
         String table = sql.tableOf(difference.column().mapping());
-        return query.run(sql.isOwnVersion(table), List.of(difference.row()), RowCheck::isTrue);
+        return query.run(sql.isOwnVersion(writer, table), List.of(difference.row()), RowCheck::isTrue);
     }
 
-    private static boolean mayHaveWritten(SentStatements.Position since, SentStatements.Position now, RowQuery query) {
+    private static boolean mayHaveWritten(
+            Writer.BySnapshot writer, SentStatements.Position since, SentStatements.Position now, RowQuery query) {
         return now.changes() != since.changes()
-                || (now.inserts() != since.inserts() && query.run(HAS_TRIGGERS, List.of(), RowCheck::isTrue));
+                || (now.inserts() != since.inserts() && query.run(writer.hasTriggers(), List.of(), RowCheck::isTrue));
     }
 
     private static boolean isTrue(ResultSet result) throws SQLException {

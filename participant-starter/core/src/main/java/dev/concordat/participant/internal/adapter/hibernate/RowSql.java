@@ -1,18 +1,15 @@
 package dev.concordat.participant.internal.adapter.hibernate;
 
+import dev.concordat.participant.internal.jdbc.dialect.RowLockSql;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.hibernate.dialect.Dialect;
-import org.hibernate.dialect.MySQLDialect;
-import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.metamodel.mapping.TableDetails;
 import org.hibernate.persister.entity.EntityPersister;
@@ -20,28 +17,15 @@ import org.hibernate.persister.entity.EntityPersister;
 /** Builds the queries that read an entity's rows again. The parameters of each are the ids of the rows. */
 final class RowSql {
 
-    enum Server {
-        POSTGRESQL,
-        /** Includes MariaDB. */
-        MYSQL;
-
-        static Optional<Server> of(Dialect dialect) {
-            if (dialect instanceof PostgreSQLDialect) {
-                return Optional.of(POSTGRESQL);
-            }
-            return dialect instanceof MySQLDialect ? Optional.of(MYSQL) : Optional.empty();
-        }
-    }
-
     /** Stands for the table's alias in a column's read expression, in Hibernate 6 and 7. */
     private static final List<String> ALIAS_PLACEHOLDERS = List.of("$PlaceHolder$", "{@}");
 
-    private final Server server;
+    private final RowLockSql locks;
     private final String root;
     private final Map<String, List<String>> keysByTable = new HashMap<>();
 
-    RowSql(EntityPersister persister, Server server) {
-        this.server = server;
+    RowSql(EntityPersister persister, RowLockSql locks) {
+        this.locks = locks;
         this.root = persister.getIdentifierTableDetails().getTableName();
         addTable(persister.getIdentifierTableDetails());
         persister.forEachMutableTable(this::addTable);
@@ -55,8 +39,8 @@ final class RowSql {
                         .toList());
     }
 
-    Server server() {
-        return server;
+    RowLockSql locks() {
+        return locks;
     }
 
     /** Returns the table that a column is written to. A table per class has only one, whatever the column's mapping says. */
@@ -74,11 +58,10 @@ final class RowSql {
     String lock(List<SelectableMapping> columns, int rows) {
         List<String> tables = tables(columns);
         String order = " order by " + qualifiedKey(0, root);
-        if (server == Server.MYSQL) {
-            return read(columns, rows) + order + " for update";
+        String lock = locks.lockClause();
+        if (locks.locksOuterJoins()) {
+            return read(columns, rows) + order + lock;
         }
-        // PostgreSQL cannot lock the nullable side of a join. This lock mode admits inserts that reference the row.
-        String lock = " for no key update";
         String first = " from " + root + " t0" + where(rows) + order + lock;
         if (tables.size() == 1) {
             return select(columns, tables) + first;
@@ -101,14 +84,9 @@ final class RowSql {
                 + where(rows);
     }
 
-    /**
-     * Selects whether this PostgreSQL transaction has written one row of a table: no other uncommitted version is visible. The row
-     * has the low 32 bits of its writer's id, which follows this transaction's id if the write was under a savepoint.
-     */
-    String isOwnVersion(String table) {
-        String distance = "((t0.xmin::text::bigint - txid_current()) & 4294967295)";
-        return "select case when " + distance + " < 2147483648 then txid_status(txid_current() + " + distance
-                + ") = 'in progress' else false end from " + table + " t0 where (" + qualifiedKey(0, table) + ") = "
+    /** Selects whether this transaction has written one row of a table. */
+    String isOwnVersion(RowLockSql.Writer.InRow writer, String table) {
+        return "select " + writer.isOwn() + " from " + table + " t0 where (" + qualifiedKey(0, table) + ") = "
                 + parameters();
     }
 

@@ -50,6 +50,8 @@ public interface Dialect {
 
     ServerSessions sessions();
 
+    RowLockSql rowLocks();
+
     /** Returns the statements of consistent reads. */
     SnapshotSql snapshots();
 

@@ -45,7 +45,8 @@ public final class Dialects {
         return of(connection).metadata(connection, false);
     }
 
-    Optional<Dialect> forProduct(@Nullable String product) {
+    /** Returns the dialect of the product that {@link DatabaseMetaData} names so. */
+    public Optional<Dialect> forProduct(@Nullable String product) {
         return all.stream()
                 .filter(dialect -> product != null && dialect.isProduct(product))
                 .findFirst();

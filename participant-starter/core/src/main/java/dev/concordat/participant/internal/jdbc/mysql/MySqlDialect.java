@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.RowLockSql;
 import dev.concordat.participant.internal.jdbc.dialect.ServerSessions;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
@@ -81,6 +82,11 @@ public final class MySqlDialect implements Dialect {
     @Override
     public ServerSessions sessions() {
         return new MySqlSessions();
+    }
+
+    @Override
+    public RowLockSql rowLocks() {
+        return new MySqlRowLockSql();
     }
 
     @Override
