@@ -45,10 +45,9 @@ final class ConnectionModes {
         }
     }
 
-    /** A lazy replacement skips a level that equals the default which it assumes, although its session may have another. */
-    void applyIsolationTo(Connection fetched) throws SQLException {
+    void applyIsolationTo(BorrowedConnection replacement, Connection fetched) throws SQLException {
         if (requestedIsolation != 0) {
-            fetched.setTransactionIsolation(requestedIsolation);
+            replacement.setFetchedIsolation(fetched, requestedIsolation);
         }
     }
 

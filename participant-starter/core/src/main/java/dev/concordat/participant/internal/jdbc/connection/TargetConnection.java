@@ -76,7 +76,7 @@ final class TargetConnection implements ApplicationConnection {
         if (session().hasSchema() && enlistment.expectsConversation()) {
             rememberSchema(enlistment.driver(fetched), fetched);
         }
-        modes.applyIsolationTo(fetched);
+        modes.applyIsolationTo(borrowed(), fetched);
         variables.applyTo(borrowed(), fetched);
     }
 

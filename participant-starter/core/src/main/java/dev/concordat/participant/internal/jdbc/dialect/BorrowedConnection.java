@@ -129,6 +129,18 @@ public final class BorrowedConnection implements AutoCloseable {
         isolation.set(level);
     }
 
+    /**
+     * Sets the level of the session that this lazy connection has just fetched. A lazy connection skips a level that equals the
+     * default which it assumes, although the session may have another.
+     */
+    public void setFetchedIsolation(Connection fetched, int level) throws SQLException {
+        int found = fetched.getTransactionIsolation();
+        if (found != level) {
+            resets.push(() -> fetched.setTransactionIsolation(found));
+            fetched.setTransactionIsolation(level);
+        }
+    }
+
     /** Repeats a call of the application, which resets the catalog itself or leaves that to its pool. */
     public void setCatalog(String catalog) throws SQLException {
         connection.setCatalog(catalog);
