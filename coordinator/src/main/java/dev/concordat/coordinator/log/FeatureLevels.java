@@ -53,8 +53,8 @@ public final class FeatureLevels {
             case Command.ReportHazard other -> FIRST_LEVEL;
             case Command.ReportFailure other -> FIRST_LEVEL;
             // The removal of a member is recorded as such a registration.
-            case Command.Register register
-            when register.channel() == null && register.databases().isEmpty() -> FIRST_LEVEL;
+            case Command.Register register ->
+                register.channel() == null && register.databases().isEmpty() ? FIRST_LEVEL : FLOOR;
             default -> FLOOR;
         };
     }
