@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -35,16 +36,17 @@ public final class SessionProbe {
     /** Passes the evidence to {@code judge} within {@link Wait#SILENCE}, and ends the sessions whose ids that returns. */
     void run(Function<Evidence, List<Long>> judge) throws InterruptedException {
         FutureTask<Boolean> task = new FutureTask<>(() -> query(judge));
+        long start = System.nanoTime();
         DaemonThreads.start("concordat-session-probe", task);
         try {
             var unused = task.get(Wait.SILENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            var unused = judge.apply(new Evidence.Silent());
+            var unused = judge.apply(new Evidence.Silent(Wait.SILENCE));
         } catch (ExecutionException e) {
             LOG.debug("Could not list the sessions of a database", e);
             var unused = judge.apply(
                     e.getCause() instanceof SQLException sql && SqlStates.isSilence(sql)
-                            ? new Evidence.Silent()
+                            ? new Evidence.Silent(Duration.ofNanos(System.nanoTime() - start))
                             : new Evidence.Refused());
         }
     }

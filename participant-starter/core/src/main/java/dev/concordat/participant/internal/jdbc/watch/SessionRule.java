@@ -48,11 +48,15 @@ final class SessionRule {
                         && listed.probe().database().started()
                                 == wait.session().database().started()
                 ? onOwnServer(wait, listed)
-                : onSilence(wait);
+                : onSilence(wait, evidence instanceof Evidence.Silent silent ? silent.length() : Duration.ZERO);
     }
 
-    private static Verdict onSilence(Waiting wait) {
-        return wait.purpose().cut() == Wait.Cut.SESSION_OR_HOST_LOST ? Verdict.HOST_LOST : withoutEvidence(wait);
+    /** Behind a pooler or in a list of hosts, a server without a free connection looks the same. It gets time to end the wait. */
+    private static Verdict onSilence(Waiting wait, Duration length) {
+        return wait.purpose().cut() == Wait.Cut.SESSION_OR_HOST_LOST
+                        && wait.age().plus(length).compareTo(Wait.SILENCE) >= 0
+                ? Verdict.HOST_LOST
+                : withoutEvidence(wait);
     }
 
     private static Verdict withoutEvidence(Waiting wait) {

@@ -73,9 +73,9 @@ class SessionRuleTest {
 
     @Test
     void aSilentHostEndsOnlyTheWaitsThatCanBeRepeated() {
-        assertThat(decide(Wait.PHASE_TWO, 2, new Evidence.Silent())).isEqualTo(Verdict.HOST_LOST);
-        assertThat(decide(Wait.VOTE, 29, new Evidence.Silent())).isEqualTo(Verdict.WAIT);
-        assertThat(decide(Wait.VOTE, 30, new Evidence.Silent())).isEqualTo(Verdict.EXPIRED);
+        assertThat(decide(Wait.PHASE_TWO, 2, new Evidence.Silent(Wait.SILENCE))).isEqualTo(Verdict.HOST_LOST);
+        assertThat(decide(Wait.VOTE, 29, new Evidence.Silent(Wait.SILENCE))).isEqualTo(Verdict.WAIT);
+        assertThat(decide(Wait.VOTE, 30, new Evidence.Silent(Wait.SILENCE))).isEqualTo(Verdict.EXPIRED);
     }
 
     @Test
@@ -84,6 +84,17 @@ class SessionRuleTest {
 
         assertThat(decide(Wait.PHASE_TWO, 10, standby)).isEqualTo(Verdict.HOST_LOST);
         assertThat(decide(Wait.VOTE, 10, standby)).isEqualTo(Verdict.WAIT);
+    }
+
+    @Test
+    void aLoginThatFailsOrIsDivertedAtOnceLeavesTheServerTimeToEndALockWait() {
+        Evidence failed = new Evidence.Silent(Duration.ZERO);
+        int lockTimeout = Wait.PHASE_TWO.serverSeconds();
+
+        assertThat(decide(Wait.PHASE_TWO, lockTimeout, failed)).isEqualTo(Verdict.WAIT);
+        assertThat(decide(Wait.PHASE_TWO, lockTimeout, unlisted(login(2, "app", true), true)))
+                .isEqualTo(Verdict.WAIT);
+        assertThat(decide(Wait.PHASE_TWO, 5, failed)).isEqualTo(Verdict.HOST_LOST);
     }
 
     @Test
