@@ -212,6 +212,17 @@ class InnoDbLockViewsIT {
         assertThat(output).containsOnlyOnce("end only at the lock timeout").contains("a proxy gives its connections");
     }
 
+    @ParameterizedTest
+    @EnumSource(MySqlDriver.class)
+    void theListOfSessionsReportsAProxyWithItsOwnIds(MySqlDriver driver) throws SQLException {
+        try (TcpRelay proxy = TcpRelay.to(TcpRelay.loopback(server.port()), connection -> new Renumbering());
+                Connection proxied = proxy.route(driver.of(database)).connect();
+                Connection direct = driver.of(database).connect()) {
+            assertThat(new MySqlSessions().list(proxied).renumbered()).isTrue();
+            assertThat(new MySqlSessions().list(direct).renumbered()).isFalse();
+        }
+    }
+
     /** Changes the session's id in the server's greeting, where it follows the version and its terminating zero. */
     private static final class Renumbering implements TcpRelay.Hook {
         private static final int VERSION = 5;

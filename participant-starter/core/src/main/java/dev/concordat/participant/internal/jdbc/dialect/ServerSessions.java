@@ -27,8 +27,9 @@ public interface ServerSessions {
      * The sessions of a server at one moment.
      *
      * @param showsAllUsers whether a session of another user would be listed too
+     * @param renumbered whether a proxy gives the driver other ids than these
      */
-    record Listing(Map<Long, Activity> sessions, Duration uptime, boolean showsAllUsers) {}
+    record Listing(Map<Long, Activity> sessions, Duration uptime, boolean showsAllUsers, boolean renumbered) {}
 
     /** Makes the server end each of this session's waits for a lock after that many seconds. */
     void limitLockWaits(Connection connection, int seconds) throws SQLException;

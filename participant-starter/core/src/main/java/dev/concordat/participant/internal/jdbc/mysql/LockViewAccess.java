@@ -1,9 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.recovery.Diagnosis;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,19 +86,12 @@ final class LockViewAccess {
 
     /** A branch is found in the views by the id that its driver received at the login. */
     private Optional<Diagnosis> renumberedSessions() {
-        if (!Boolean.TRUE.equals(database.jdbc().execute(LockViewAccess::isRenumbered))) {
+        if (!Boolean.TRUE.equals(database.jdbc().execute(MySqlSessions::isRenumbered))) {
             return Optional.empty();
         }
         return Optional.of(new Diagnosis(
                 "a proxy gives its connections other ids than the server's",
                 "Connect to the server directly, or through a proxy that only forwards TCP connections."));
-    }
-
-    private static boolean isRenumbered(Connection connection) throws SQLException {
-        PhysicalConnection physical = PhysicalConnection.find(connection);
-        // A proxy may respond to a plain SELECT CONNECTION_ID() itself. MariaDB 11.4 returns 0 after a prepared branch.
-        long id = Sql.query(connection, "select 0 + connection_id()", row -> row.next() ? row.getLong(1) : 0);
-        return physical != null && id != 0 && (int) id != (int) physical.id();
     }
 
     private boolean mayRun(String query) {

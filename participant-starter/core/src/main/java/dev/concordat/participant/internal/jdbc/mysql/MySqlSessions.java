@@ -42,7 +42,17 @@ final class MySqlSessions implements ServerSessions {
         String uptime =
                 Rows.show(connection, "show global status", List.of("uptime")).get("uptime");
         return new Listing(
-                sessions, Duration.ofSeconds(uptime == null ? Integer.MAX_VALUE : Long.parseLong(uptime)), false);
+                sessions,
+                Duration.ofSeconds(uptime == null ? Integer.MAX_VALUE : Long.parseLong(uptime)),
+                false,
+                isRenumbered(connection));
+    }
+
+    static boolean isRenumbered(Connection connection) throws SQLException {
+        PhysicalConnection physical = PhysicalConnection.find(connection);
+        // A proxy may respond to a plain SELECT CONNECTION_ID() itself. MariaDB 11.4 returns 0 after a prepared branch.
+        long id = Sql.query(connection, "select 0 + connection_id()", row -> row.next() ? row.getLong(1) : 0);
+        return physical != null && id != 0 && (int) id != (int) physical.id();
     }
 
     private static Activity activity(ResultSet row) throws SQLException {

@@ -40,7 +40,7 @@ final class PostgresSessions implements ServerSessions {
                         sessions.put(row.getLong(1), Activity.valueOf(row.getString(2)));
                         uptime = row.getLong(3);
                     }
-                    return new Listing(sessions, Duration.ofSeconds(uptime), true);
+                    return new Listing(sessions, Duration.ofSeconds(uptime), true, false);
                 }));
     }
 

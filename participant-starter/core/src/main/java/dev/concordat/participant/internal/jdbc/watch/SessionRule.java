@@ -81,6 +81,9 @@ final class SessionRule {
         if (listed.listing().uptime().plusSeconds(1).compareTo(wait.age()) < 0) {
             return Activity.GONE;
         }
+        if (listed.listing().renumbered()) {
+            return Activity.HIDDEN;
+        }
         boolean wouldBeListed = listed.listing().showsAllUsers()
                 || listed.probe().sessionUser().equals(wait.session().sessionUser());
         return listed.listing().sessions().getOrDefault(wait.id(), wouldBeListed ? Activity.GONE : Activity.HIDDEN);

@@ -34,11 +34,11 @@ class SessionRuleTest {
     }
 
     private static Evidence listed(Activity activity, Duration uptime) {
-        return new Evidence.Listed(SESSION, new Listing(Map.of(ID, activity), uptime, true));
+        return new Evidence.Listed(SESSION, new Listing(Map.of(ID, activity), uptime, true, false));
     }
 
     private static Evidence unlisted(ConnectionMetadata probe, boolean showsAllUsers) {
-        return new Evidence.Listed(probe, new Listing(Map.of(), UPTIME, showsAllUsers));
+        return new Evidence.Listed(probe, new Listing(Map.of(), UPTIME, showsAllUsers, false));
     }
 
     @ParameterizedTest
@@ -109,6 +109,16 @@ class SessionRuleTest {
         assertThat(decide(Wait.VOTE, 10, unlisted(rotated, false))).isEqualTo(Verdict.WAIT);
         assertThat(decide(Wait.VOTE, 10, unlisted(rotated, true))).isEqualTo(Verdict.SESSION_LOST);
         assertThat(decide(Wait.VOTE, 10, unlisted(SESSION, false))).isEqualTo(Verdict.SESSION_LOST);
+    }
+
+    @Test
+    void aProxyWithItsOwnIdsHidesTheSession() {
+        Evidence unlisted = new Evidence.Listed(SESSION, new Listing(Map.of(), UPTIME, true, true));
+        Evidence another =
+                new Evidence.Listed(SESSION, new Listing(Map.of(ID, Activity.EXECUTING), UPTIME, true, true));
+
+        assertThat(decide(Wait.VOTE, 29, unlisted)).isEqualTo(Verdict.WAIT);
+        assertThat(decide(Wait.VOTE, 30, another)).isEqualTo(Verdict.EXPIRED);
     }
 
     @Test
