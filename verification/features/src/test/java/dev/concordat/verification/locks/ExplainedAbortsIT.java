@@ -280,7 +280,7 @@ class ExplainedAbortsIT {
                 beforeCall,
                 "requested",
                 "the method threw org.springframework.web.client.ResourceAccessException after a POST call to mortal at "
-                        + url.substring("http://".length()) + " got no response (");
+                        + url.substring("http://".length()) + " could not connect (");
     }
 
     @Test

@@ -343,7 +343,7 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public void onNoResponse(String problem) {
         if (end()) {
-            String summary = describe("got no response (" + problem + ")");
+            String summary = describe((isUnconnected() ? "could not connect (" : "got no response (") + problem + ")");
             scope.failures().record(summary, request);
             markLost("no response from " + knownCallee() + ": " + problem, summary);
         }
@@ -397,8 +397,12 @@ public final class EnlistedCall implements OutgoingCall {
         }
     }
 
+    private boolean isUnconnected() {
+        return unconnected && !sent;
+    }
+
     private void markLost(String detail, String summary) {
-        if (unconnected && !sent) {
+        if (isUnconnected()) {
             scope.branches().calls().recordUnconnected(branch, calls.participantAt(address));
         } else {
             scope.branches().calls().recordLost(branch, calls.participantAt(address), detail, summary);
