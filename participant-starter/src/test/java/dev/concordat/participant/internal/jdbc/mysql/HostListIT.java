@@ -9,10 +9,12 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.CommitResult;
+import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.NeedsLocalMySql;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +72,24 @@ class HostListIT {
         grantChannels(server, database);
 
         start(database);
+    }
+
+    @Test
+    void connectorJWritesToALaterHostOnlyIfItsUrlAllowsThat() {
+        MySqlServer server = MySqlServer.shared();
+        Database second = MySqlDriver.MYSQL.of(server.createDatabase());
+        grantChannels(server, second);
+        String url = second.url().replaceFirst("//", "//" + ClosedPort.ADDRESS + ",");
+
+        JdbcTemplate byDefault = new JdbcTemplate(JdbcFixture.dataSource(withUrl(second, url)));
+        assertThat(byDefault.execute((Connection connection) -> connection.isReadOnly()))
+                .isTrue();
+
+        String writable = url + (url.contains("?") ? "&" : "?") + "failOverReadOnly=false";
+        try (XaFixture fixture = new XaFixture(withUrl(second, writable))) {
+            assertThat(fixture.send(Order.COMMIT, fixture.prepare("a"))).isEqualTo(CommitResult.DONE);
+            assertThat(fixture.notes()).containsExactly("a");
+        }
     }
 
     @Test

@@ -37,7 +37,8 @@ final class PromotionMonitor {
                     "point the URL at the primary (targetServerType=primary), or, if the"
                             + " DataSource only reads, list it in"
                             + " concordat.participant.excluded-data-sources, which gives up atomicity"
-                            + " for any writes through it");
+                            + " for any writes through it. With several hosts in the URL, a server that has a"
+                            + " replication channel counts as a standby even if it is writable");
         }
     }
 
