@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
+import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
@@ -143,6 +144,25 @@ class LostHostIT {
             maintenance.commit();
 
             assertThat(service.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
+        }
+    }
+
+    /** The driver reports only the last host's failure, so the primary's refusal looks like silence. */
+    @Test
+    void aFullServerInAListOfHostsStillEndsALockWaitItself() throws SQLException {
+        String url = database.url().replaceFirst("(:\\d+)/", "$1," + ClosedPort.ADDRESS + "/");
+        Database listed = new Database(database.name(), url, database.user(), database.password());
+        try (PooledService service = new PooledService(Map.of("bank", listed));
+                Connection maintenance = database.connect()) {
+            assertThat(service.deliver(Order.ABORT, PooledService.newKey("1"))).isEqualTo(AbortResult.DONE);
+            maintenance.setAutoCommit(false);
+            JdbcFixture.execute(maintenance, "reindex table concordat_fence");
+            admin.execute("alter database " + database.name() + " connection limit 0");
+
+            assertThatThrownBy(() -> service.send(Order.ABORT, PooledService.newKey("1")))
+                    .hasMessageContaining("lock timeout");
+            maintenance.commit();
+            admin.execute("alter database " + database.name() + " connection limit -1");
         }
     }
 
