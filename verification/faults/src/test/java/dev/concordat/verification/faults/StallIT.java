@@ -45,6 +45,11 @@ class StallIT {
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
     @Test
+    void aBackupOfMariaDbDisturbsNoLongerThanItLasts() throws IOException {
+        verify(Map.of("mariadb", StallIT::mariaDb), List.of(Stall.BACKUP_LOCK), Duration.ofSeconds(8));
+    }
+
+    @Test
     @Tag("exhaustive")
     @Tag("replicated")
     @EnabledIfSystemProperty(named = "test.replicated", matches = "true", disabledReason = "run .ci/release replicated")
@@ -84,7 +89,7 @@ class StallIT {
                             together.arriveAndAwaitAdvance();
                             Report report = site.run(stall, length);
                             print(name, stall, report);
-                            checks.add(() -> check(name + " " + stall, stall, report));
+                            checks.add(() -> check(name + " " + stall, report));
                         }
                         return true;
                     } finally {
@@ -97,16 +102,13 @@ class StallIT {
         assertAll(checks);
     }
 
-    private static void check(String name, Stall stall, Report report) {
+    private static void check(String name, Report report) {
         assertThat(report.mostSessions()).as("the sessions of %s", name).isLessThanOrEqualTo(StallSite.SESSION_BUDGET);
         for (Result result : report.results()) {
             String description = "%s: %s at %.1f s, %s"
                     .formatted(name, result.kind(), seconds(result.begin() - report.begin()), result.response());
-            assertThat(Duration.ofNanos(delay(stall, report, result)))
-                    .as(description)
-                    .isLessThanOrEqualTo(TOLERANCE);
-            if (stall == Stall.LARGE_ROLLBACK
-                    || result.begin() > resumed(stall, report, report.end()) + TOLERANCE.toNanos()) {
+            assertThat(Duration.ofNanos(delay(report, result))).as(description).isLessThanOrEqualTo(TOLERANCE);
+            if (!report.blocks() || result.begin() > resumed(report, report.end()) + TOLERANCE.toNanos()) {
                 assertThat(result.response()).as(description).isEqualTo(ShopController.COMMITTED);
             }
             assertThat(result.visible() && result.response().startsWith(ShopController.ABORTED))
@@ -116,13 +118,13 @@ class StallIT {
     }
 
     /** Returns how much later than the control a transaction has committed or failed. */
-    private static long delay(Stall stall, Report report, Result result) {
-        return result.end() - resumed(stall, report, result.begin());
+    private static long delay(Report report, Result result) {
+        return result.end() - resumed(report, result.begin());
     }
 
-    /** Returns when the stall had ended, and with it the local transactions begun until then. A rollback must block nothing. */
-    private static long resumed(Stall stall, Report report, long begin) {
-        long until = stall == Stall.LARGE_ROLLBACK ? begin : Math.max(begin, report.end());
+    /** Returns when the stall had ended, and with it the local transactions begun until then. */
+    private static long resumed(Report report, long begin) {
+        long until = report.blocks() ? Math.max(begin, report.end()) : begin;
         return report.results().stream()
                 .filter(result -> result.kind() == Kind.CONTROL && result.begin() <= until)
                 .mapToLong(Result::end)
@@ -137,7 +139,7 @@ class StallIT {
                 stall,
                 seconds(report.end() - report.begin()),
                 seconds(report.results().stream()
-                        .mapToLong(result -> delay(stall, report, result))
+                        .mapToLong(result -> delay(report, result))
                         .max()
                         .orElseThrow()),
                 report.results().stream().filter(result -> !result.visible()).count(),

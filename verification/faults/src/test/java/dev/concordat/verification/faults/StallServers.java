@@ -9,6 +9,7 @@ import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** A primary and its synchronous standby on the loopback address. A standby of MySQL or MariaDB is writable. */
@@ -31,6 +32,14 @@ sealed interface StallServers extends AutoCloseable {
 
     /** Returns the query for the statements of the user's other sessions, which has a row for an idle one too. */
     String sessionsQuery();
+
+    /** Returns how long a branch must write, so that its rollback takes about this long. */
+    Duration writingFor(Duration rollback);
+
+    /** Whether the server completes no commit while it rolls back a prepared branch. */
+    default boolean rollbackBlocksCommits() {
+        return false;
+    }
 
     void stopStandby();
 
@@ -77,6 +86,12 @@ sealed interface StallServers extends AutoCloseable {
         @Override
         public String sessionsQuery() {
             return "select query from pg_stat_activity where usename = current_user and pid <> pg_backend_pid()";
+        }
+
+        /** A rollback takes no time, however large it is. */
+        @Override
+        public Duration writingFor(Duration rollback) {
+            return rollback.dividedBy(2);
         }
 
         @Override
@@ -154,6 +169,16 @@ sealed interface StallServers extends AutoCloseable {
         @Override
         public String sessionsQuery() {
             return "select coalesce(info, '') from information_schema.processlist where user = 'stock' and id <> connection_id()";
+        }
+
+        @Override
+        public Duration writingFor(Duration rollback) {
+            return rollback.multipliedBy(5).dividedBy(2);
+        }
+
+        @Override
+        public boolean rollbackBlocksCommits() {
+            return !primary.isMariaDb();
         }
 
         @Override

@@ -40,7 +40,7 @@ final class StallSite {
     }
 
     /** What happened in a stall that began and ended at these times of {@link System#nanoTime}. */
-    record Report(long begin, long end, List<StallLoad.Result> results, int mostSessions) {}
+    record Report(long begin, long end, boolean blocks, List<StallLoad.Result> results, int mostSessions) {}
 
     StallSite(String name, StallServers servers, URI coordinator, Path jar, ProcessReaper reaper) {
         this.coordinator = coordinator;
@@ -84,7 +84,7 @@ final class StallSite {
             boolean withPrepared = stall == Stall.ABSENT_STANDBY
                     || (stall == Stall.BACKUP_LOCK && servers instanceof StallServers.MySql);
             long prepared = stall == Stall.LARGE_ROLLBACK
-                    ? load.prepare(length.dividedBy(2))
+                    ? load.prepare(servers.writingFor(length))
                     : withPrepared ? load.prepare(Duration.ZERO) : 0;
             load.start();
             Thread.sleep(1_500);
@@ -105,6 +105,9 @@ final class StallSite {
                 if (stall == Stall.ABSENT_STANDBY) {
                     servers.startStandby();
                 }
+                if (stall == Stall.LARGE_ROLLBACK) {
+                    await().atMost(Shop.LIMIT).until(() -> System.nanoTime() - load.lastRollback() > 1_000_000_000L);
+                }
                 end = stall == Stall.LARGE_ROLLBACK ? Math.max(begin, load.lastRollback()) : System.nanoTime();
             }
             Thread.sleep(MARGIN);
@@ -113,7 +116,8 @@ final class StallSite {
             await().atMost(Shop.LIMIT)
                     .pollInterval(Duration.ofMillis(500))
                     .untilAsserted(() -> assertThat(leftovers.find()).isEmpty());
-            return new Report(begin, end, results, load.mostSessions());
+            boolean blocks = stall != Stall.LARGE_ROLLBACK || servers.rollbackBlocksCommits();
+            return new Report(begin, end, blocks, results, load.mostSessions());
         }
     }
 }
