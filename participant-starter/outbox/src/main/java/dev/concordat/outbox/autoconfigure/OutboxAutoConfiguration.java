@@ -21,6 +21,7 @@ import dev.concordat.outbox.internal.stream.StreamCapture;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.adapter.rocketmq.RocketMqPostProcessor;
 import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.support.MemberCheck;
@@ -28,7 +29,9 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.spi.Enlister;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -94,20 +97,27 @@ class OutboxAutoConfiguration {
         DataSourceRegistry databases = registry.getIfAvailable();
         ConcordatProperties.Participant participant = properties.participant();
         return new OutboxStores(
-                () -> databases == null
-                        ? List.of()
-                        : databases.entries().stream()
-                                .filter(member -> !member.database().isStandby())
-                                .map(member -> {
-                                    // The outbox's own table ends the schema's emptiness anyway.
-                                    member.database().ensureFence();
-                                    return member.database().phaseTwo();
-                                })
-                                .toList(),
+                () -> primaries(databases)
+                        .map(database -> {
+                            // The outbox's own table ends the schema's emptiness anyway.
+                            database.ensureFence();
+                            return database.phaseTwo();
+                        })
+                        .toList(),
+                () -> primaries(databases)
+                        .filter(database -> !database.isFencePostponed())
+                        .map(ParticipatingDatabase::phaseTwo)
+                        .toList(),
                 hook.getIfAvailable(() -> RelayHook.NONE)
                         .owner(identity.participant().value()),
                 participant.initializeSchema() == DatabaseInitializationMode.ALWAYS,
                 () -> !channels.all().isEmpty());
+    }
+
+    private static Stream<ParticipatingDatabase> primaries(@Nullable DataSourceRegistry registry) {
+        return registry == null
+                ? Stream.empty()
+                : registry.entries().stream().map(entry -> entry.database()).filter(database -> !database.isStandby());
     }
 
     @Bean

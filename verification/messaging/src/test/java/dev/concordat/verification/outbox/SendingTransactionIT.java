@@ -113,7 +113,7 @@ class SendingTransactionIT {
         }
 
         private static HikariDataSource pool() {
-            Database database = PostgresServer.shared().createDatabase();
+            Database database = Shop.migrate(PostgresServer.shared().createDatabase());
             HikariDataSource pool = new HikariDataSource();
             pool.setJdbcUrl(database.url());
             pool.setUsername(database.user());

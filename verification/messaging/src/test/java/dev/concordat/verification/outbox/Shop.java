@@ -14,6 +14,8 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -29,7 +31,15 @@ public class Shop {
     public static final String JPA = "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration,"
             + "org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration";
 
+    /** Gives a database a table of the application, so that the outbox does not wait for migrations. */
+    static Database migrate(Database database) {
+        new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()))
+                .execute("create table if not exists shop_note (id int)");
+        return database;
+    }
+
     public static void use(Database database, DynamicPropertyRegistry registry) {
+        migrate(database);
         registry.add("spring.datasource.url", database::url);
         registry.add("spring.datasource.username", database::user);
         registry.add("spring.datasource.password", database::password);

@@ -117,6 +117,7 @@ class StreamBridgeIT {
         String[] options = {
             STREAM + "default-binder=kafka", STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString()
         };
+        Shop.migrate(database);
         try (ConfigurableApplicationContext service = start(topic, options)) {
             service.getBean(JdbcClient.class).sql("drop table concordat_outbox").update();
         }

@@ -24,6 +24,7 @@ public final class OutboxStores {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxStores.class);
 
     private final Supplier<List<DataSource>> databases;
+    private final Supplier<List<DataSource>> migrated;
     private final String owner;
     private final boolean create;
     private final Map<DataSource, OutboxStore> stores = new ConcurrentHashMap<>();
@@ -33,31 +34,42 @@ public final class OutboxStores {
     /**
      * Creates the stores lazily.
      *
-     * @param databases returns the current connection pools of phase two
+     * @param databases returns the current connection pools of phase two, and ends their wait for migrations
+     * @param migrated returns those pools, except for the ones whose empty schema may be waiting for a migration job
      * @param create whether a missing table is created
      * @param hasChannel whether the service has a template or binder whose messages the outbox stores
      */
     public OutboxStores(
-            Supplier<List<DataSource>> databases, String owner, boolean create, BooleanSupplier hasChannel) {
+            Supplier<List<DataSource>> databases,
+            Supplier<List<DataSource>> migrated,
+            String owner,
+            boolean create,
+            BooleanSupplier hasChannel) {
+        this.migrated = migrated;
         this.hasChannel = hasChannel;
         this.databases = databases;
         this.owner = owner;
         this.create = create;
     }
 
-    /** Returns one store per database. */
+    /** Returns one store per database, for the work of a global transaction. */
     public List<OutboxStore> all() {
+        return storesOf(databases.get());
+    }
+
+    private List<OutboxStore> storesOf(List<DataSource> current) {
         used = true;
-        List<DataSource> current = databases.get();
         stores.keySet().retainAll(current);
         return current.stream()
                 .map(database -> stores.computeIfAbsent(database, key -> new OutboxStore(key, owner, create)))
                 .toList();
     }
 
-    /** Returns the stores whose table is not known to be missing. */
+    /** Returns the stores for background work: their schema is migrated, and their table is not known to be missing. */
     public List<OutboxStore> withTable() {
-        return all().stream().filter(store -> !store.lacksTable()).toList();
+        return storesOf(migrated.get()).stream()
+                .filter(store -> !store.lacksTable())
+                .toList();
     }
 
     /** Returns the stores that may have rows. Has no effect on a service that has neither a channel nor a message. */
@@ -67,7 +79,7 @@ public final class OutboxStores {
 
     /** Finds or creates the tables. A service may lack them, as long as it sends only outside global transactions. */
     public void locateExisting() {
-        for (OutboxStore store : all()) {
+        for (OutboxStore store : storesOf(migrated.get())) {
             try {
                 OutboxTable unused = store.table();
             } catch (DataAccessResourceFailureException e) {

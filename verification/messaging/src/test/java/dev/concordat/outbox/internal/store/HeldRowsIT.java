@@ -52,7 +52,7 @@ class HeldRowsIT {
 
         Cases(DataSource database) {
             jdbc = new JdbcTemplate(database);
-            stores = new OutboxStores(() -> List.of(database), "shop", true, () -> true);
+            stores = new OutboxStores(() -> List.of(database), () -> List.of(database), "shop", true, () -> true);
             rows = new HeldRows(stores, OWNER, () -> false);
         }
 

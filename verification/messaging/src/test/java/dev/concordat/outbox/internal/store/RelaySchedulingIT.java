@@ -212,7 +212,7 @@ class RelaySchedulingIT {
             return List.of(healthy).contains(message.id()) ? TAKEN : response.apply(message);
         }));
         Relays relays = new Relays(
-                new OutboxStores(() -> List.of(pool), "shop", false, () -> true),
+                new OutboxStores(() -> List.of(pool), () -> List.of(pool), "shop", false, () -> true),
                 channels,
                 new RelaySettings(Duration.ofMillis(50), BATCH, RelayHook.NONE));
         instances.add(relays);
