@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds the replication settings with which a failover can lose a prepared or committed branch.
  *
  * @param values system and status variables, by their names in lower case
- * @param listsReplicas whether the server shows this user a connected replica
+ * @param listsReplicas whether the server shows this user a reader of the binary log
  */
 public record MySqlReplication(Map<String, String> values, boolean listsReplicas) {
 
@@ -19,27 +20,42 @@ public record MySqlReplication(Map<String, String> values, boolean listsReplicas
     /** The queries whose rows are the names and values. */
     public static final List<String> QUERIES = List.of("show variables" + NAMES, "show global status" + NAMES);
 
+    /** Lists MySQL's readers that have registered as replicas, which backups do not. Needs REPLICATION SLAVE. */
+    public static final String REGISTERED = "show replicas";
+
+    /** MariaDB's count of the readers that have registered as replicas. Needs no privilege. */
+    private static final String CONNECTED = "slaves_connected";
+
     /** Long enough for an operator to react before the primary continues without its replica. */
     private static final Duration MIN_TIMEOUT = Duration.ofHours(1);
 
-    /** Whether a value in the column {@code Command} of {@code SHOW PROCESSLIST} means a replica. Needs the PROCESS privilege. */
+    /** Whether a value in the column {@code Command} of {@code SHOW PROCESSLIST} means a reader of the binary log. Needs the PROCESS privilege. */
     public static boolean isReplicaSession(String command) {
         return command.startsWith("Binlog Dump");
     }
 
-    public List<ReplicationRisk> risks() {
+    /**
+     * Returns the risks.
+     *
+     * @param mayBeRegistered false if {@link #REGISTERED} returns no row; called only if the result depends on it
+     */
+    public List<ReplicationRisk> risks(BooleanSupplier mayBeRegistered) {
         // MariaDB and MySQL's older plugin use the older names.
         boolean legacyNames = values.containsKey("rpl_semi_sync_master_enabled");
         String prefix = legacyNames ? "rpl_semi_sync_master_" : "rpl_semi_sync_source_";
         if (hasValue(prefix + "enabled", "ON")) {
             return semisynchronousRisks(prefix, prefix + (legacyNames ? "wait_no_slave" : "wait_no_replica"));
         }
-        return listsReplicas || number("slaves_connected") > 0 || number(prefix + "clients") > 0
+        boolean hasReplicas = number(prefix + "clients") > 0
+                || (values.containsKey(CONNECTED)
+                        ? number(CONNECTED) > 0
+                        : listsReplicas && mayBeRegistered.getAsBoolean());
+        return hasReplicas
                 ? List.of(
                         new ReplicationRisk(
                                 "the server has replicas, but " + prefix
                                         + "enabled is not ON, so they are asynchronous",
-                                "Enable semisynchronous replication on the primary and on every replica that may be promoted. Other readers of the binary log, such as backups, count as replicas too."))
+                                "Enable semisynchronous replication on the primary and on every replica that may be promoted. On MySQL, a user without REPLICATION SLAVE cannot tell a backup or change data capture from a replica."))
                 : List.of();
     }
 

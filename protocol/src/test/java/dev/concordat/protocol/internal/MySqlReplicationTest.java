@@ -24,11 +24,11 @@ class MySqlReplicationTest {
                 "ON",
                 "rpl_semi_sync_" + role + "_timeout",
                 "18446744073709551615"));
-        assertThat(new MySqlReplication(values, true).risks()).isEmpty();
+        assertThat(new MySqlReplication(values, true).risks(() -> true)).isEmpty();
 
         values.put(name, value);
 
-        assertThat(new MySqlReplication(values, true).risks())
+        assertThat(new MySqlReplication(values, true).risks(() -> true))
                 .singleElement()
                 .extracting(ReplicationRisk::remedy)
                 .asString()
@@ -37,12 +37,17 @@ class MySqlReplicationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "slaves_connected,0,false,0",
-        "slaves_connected,0,true,1",
-        "slaves_connected,1,false,1",
-        "rpl_semi_sync_source_clients,1,false,1"
+        "slaves_connected,0,false,true,0",
+        "slaves_connected,0,true,true,0",
+        "slaves_connected,1,false,false,1",
+        "rpl_semi_sync_source_clients,1,false,false,1",
+        "binlog_format,ROW,false,true,0",
+        "binlog_format,ROW,true,false,0",
+        "binlog_format,ROW,true,true,1"
     })
-    void reportsAsynchronousReplicationOnlyWithAReplica(String name, String value, boolean listed, int risks) {
-        assertThat(new MySqlReplication(Map.of(name, value), listed).risks()).hasSize(risks);
+    void reportsAsynchronousReplicationOnlyWithAReplica(
+            String name, String value, boolean listed, boolean registered, int risks) {
+        assertThat(new MySqlReplication(Map.of(name, value), listed).risks(() -> registered))
+                .hasSize(risks);
     }
 }

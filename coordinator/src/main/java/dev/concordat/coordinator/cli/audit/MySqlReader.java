@@ -134,11 +134,20 @@ final class MySqlReader implements ProductReader {
 
     @Override
     public ServerReading server(Connection connection) throws SQLException {
-        List<ReplicationRisk> risks = replication(connection).risks();
+        List<ReplicationRisk> risks = replication(connection).risks(() -> mayHaveRegisteredReplicas(connection));
         return Queries.one(
                 connection,
                 SERVER,
                 row -> new MySqlServerReading(row.getString(1), row.getBoolean(2), row.getBoolean(3), risks));
+    }
+
+    private static boolean mayHaveRegisteredReplicas(Connection connection) {
+        try {
+            return !Queries.list(connection, MySqlReplication.REGISTERED, row -> true)
+                    .isEmpty();
+        } catch (SQLException privilegeMissing) {
+            return true;
+        }
     }
 
     private static MySqlReplication replication(Connection connection) throws SQLException {

@@ -134,7 +134,17 @@ final class MySqlChecks implements DatabaseChecks {
             });
         }
         List<String> commands = database.jdbc().query("show processlist", (row, number) -> row.getString("Command"));
-        return new MySqlReplication(values, commands.stream().anyMatch(MySqlReplication::isReplicaSession)).risks();
+        return new MySqlReplication(values, commands.stream().anyMatch(MySqlReplication::isReplicaSession))
+                .risks(this::mayHaveRegisteredReplicas);
+    }
+
+    private boolean mayHaveRegisteredReplicas() {
+        try {
+            return !database.jdbc().queryForList(MySqlReplication.REGISTERED).isEmpty();
+        } catch (DataAccessException e) {
+            LOG.debug("Could not list the replicas, so every reader of the binary log counts as one", e);
+            return true;
+        }
     }
 
     @Override
