@@ -482,7 +482,8 @@ class ThreadsIT {
 
         assertThatThrownBy(() -> local.executeWithoutResult(status -> global.alone(() -> ledger.write("a"))))
                 .isInstanceOf(IllegalTransactionStateException.class)
-                .hasMessageContainingAll("cannot begin inside a local one", "REQUIRES_NEW", "idempotencyKey");
+                .hasMessageContainingAll(
+                        "cannot begin inside a local one", "REQUIRES_NEW", "idempotencyKey", "sharedIdempotencyKey");
         assertThat(matrix.settledRows()).isEmpty();
     }
 

@@ -12,7 +12,7 @@ final class SpringBatchGuard {
             "a Spring Batch job cannot run inside a global transaction: a step saves its progress in"
                     + " the transaction of each chunk, which as a branch stays invisible to the job repository until the decision. Launch the"
                     + " job outside it (GlobalTransactionContext.outside), and begin one per item or chunk with"
-                    + " @GlobalTransactional(propagation = REQUIRES_NEW) and an idempotencyKey, without which a repeated chunk commits again";
+                    + " @GlobalTransactional(propagation = REQUIRES_NEW, sharedIdempotencyKey = true) and an idempotencyKey, without which a repeated chunk commits again";
 
     private SpringBatchGuard() {}
 

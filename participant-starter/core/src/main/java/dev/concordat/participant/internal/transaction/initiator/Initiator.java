@@ -74,8 +74,8 @@ public final class Initiator {
                             + " the local transaction's work. Begin it outside, put both annotations on the same"
                             + " method, end the local transaction first, or use propagation = REQUIRES_NEW, which"
                             + " suspends the local transaction and commits independently of it. If a workflow engine, a"
-                            + " scheduler or a listener retries the local transaction, also set an idempotencyKey, or each"
-                            + " attempt commits again");
+                            + " scheduler or a listener retries the local transaction, also set an idempotencyKey and"
+                            + " sharedIdempotencyKey = true, or each attempt commits again");
         }
         Duration timeout = Objects.requireNonNullElse(plan.timeout(), settings.timeout());
         BranchRegistry registry = BranchRegistry.ofInitiator(settings.participant(), options.tolerateLostCalls());
