@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.feature.cache;
 
 import dev.concordat.participant.internal.support.TransparentProxy;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -95,7 +97,8 @@ public final class CacheBeans implements BeanPostProcessor {
 
     private final class ManagerAdvice implements MethodInterceptor {
 
-        private final Map<String, Proxied> proxies = new ConcurrentReferenceHashMap<>();
+        /** By the requested name and the cache's own, which differ if the manager adds a tenant's prefix. */
+        private final Map<List<String>, Proxied> proxies = new ConcurrentReferenceHashMap<>();
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
@@ -106,10 +109,11 @@ public final class CacheBeans implements BeanPostProcessor {
                     || !(call.getArguments()[0] instanceof String name)) {
                 return result;
             }
-            Proxied known = proxies.get(name);
+            List<String> names = Arrays.asList(name, cache.getName());
+            Proxied known = proxies.get(names);
             if (known == null || !undecorated(known.target()).equals(undecorated(cache))) {
                 known = new Proxied(cache, advise(cache));
-                proxies.put(name, known);
+                proxies.put(names, known);
             }
             return call.getMethod().getReturnType().isInstance(known.proxy()) ? known.proxy() : cache;
         }

@@ -8,7 +8,9 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.cache.Cache;
@@ -28,6 +30,10 @@ final class CacheProxies {
 
     private static final ClassValue<Boolean> EXTENSIBLE =
             ClassValues.of(type -> hasFinalMethodsOnlyIn(type, SPRING_CACHES));
+
+    /** Up to Java 21, creating such a constructor defines a class, and a manager may return a new cache at every call. */
+    private static final ClassValue<Map<Constructor<?>, Constructor<?>>> INHERITED_CONSTRUCTORS =
+            ClassValues.of(proxyClass -> new ConcurrentHashMap<>());
 
     private CacheProxies() {}
 
@@ -68,18 +74,28 @@ final class CacheProxies {
                 .max(Comparator.comparingInt(Constructor::getParameterCount))
                 .orElseThrow();
         try {
-            // The JDK exports this class for serialization libraries, but the compiler warns about any reference to it.
-            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-            Constructor<?> inherited =
-                    (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                            .invoke(factory.getMethod("getReflectionFactory").invoke(null), proxyClass, constructor);
-            return inherited.newInstance(argumentsOf(constructor, state));
+            return inherit(proxyClass, constructor).newInstance(argumentsOf(constructor, state));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "Could not create the proxy of cache '" + target.getName()
                             + "'. Add the module jdk.unsupported to the Java runtime",
                     e);
         }
+    }
+
+    private static Constructor<?> inherit(Class<?> proxyClass, Constructor<?> constructor)
+            throws ReflectiveOperationException {
+        Map<Constructor<?>, Constructor<?>> known = INHERITED_CONSTRUCTORS.get(proxyClass);
+        Constructor<?> inherited = known.get(constructor);
+        if (inherited == null) {
+            // The JDK exports this class for serialization libraries, but the compiler warns about any reference to it.
+            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+            inherited =
+                    (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                            .invoke(factory.getMethod("getReflectionFactory").invoke(null), proxyClass, constructor);
+            known.put(constructor, inherited);
+        }
+        return inherited;
     }
 
     private static Object[] argumentsOf(Constructor<?> constructor, List<Object> state) {

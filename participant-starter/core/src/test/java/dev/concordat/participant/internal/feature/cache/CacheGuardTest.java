@@ -29,6 +29,7 @@ import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -375,6 +376,32 @@ class CacheGuardTest {
         tenants.removeCache("notes");
 
         assertThat(Objects.requireNonNull(manager.getCache("notes")).get(KEY)).isNull();
+    }
+
+    static class TenantCaches extends ConcurrentMapCacheManager {
+
+        private String tenant = "";
+
+        public @Nullable Cache getCacheOf(String tenant, CacheManager proxy) {
+            this.tenant = tenant;
+            return proxy.getCache("notes");
+        }
+
+        @Override
+        public @Nullable Cache getCache(String name) {
+            return super.getCache(tenant + ":" + name);
+        }
+    }
+
+    @Test
+    void alternatingTenantsKeepTheirProxies() {
+        TenantCaches tenants = new TenantCaches();
+        CacheManager manager =
+                (CacheManager) context.getBean(CacheBeans.class).postProcessAfterInitialization(tenants, "other");
+        Cache first = tenants.getCacheOf("a", manager);
+
+        assertThat(tenants.getCacheOf("b", manager)).isNotSameAs(first);
+        assertThat(tenants.getCacheOf("a", manager)).isSameAs(first);
     }
 
     @Test
