@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.adapter.hibernate.SessionFactoryPostPr
 import dev.concordat.participant.internal.adapter.reactor.ContextlessPipelines;
 import dev.concordat.participant.internal.adapter.reactor.ReactorPropagation;
 import dev.concordat.participant.internal.spring.annotation.LastWriterWinsPostProcessor;
+import dev.concordat.participant.internal.spring.properties.ExcludedBeansProperties;
 import io.micrometer.context.ContextRegistry;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -16,6 +17,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import reactor.core.publisher.Hooks;
 
 /**
@@ -32,8 +34,9 @@ class LibraryHooksAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        static SessionFactoryPostProcessor concordatSessionFactoryPostProcessor() {
-            return new SessionFactoryPostProcessor();
+        static SessionFactoryPostProcessor concordatSessionFactoryPostProcessor(Environment environment) {
+            return new SessionFactoryPostProcessor(
+                    ExcludedBeansProperties.read(environment).excludedBeans());
         }
 
         @Bean

@@ -34,7 +34,13 @@ public final class SessionFactoryPostProcessor
     private final Set<SessionFactoryImplementor> registered =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private final List<Runnable> deferred = new ArrayList<>();
+    private final InterceptorCheck interceptors;
     private boolean started;
+
+    /** Takes the value of {@code concordat.excluded-beans}. */
+    public SessionFactoryPostProcessor(Set<String> excluded) {
+        this.interceptors = new InterceptorCheck(excluded);
+    }
 
     /** Early, so that it also sees a factory that another post-processor depends on. */
     @Override
@@ -85,6 +91,7 @@ public final class SessionFactoryPostProcessor
             if (source.get() instanceof SessionFactory hibernate) {
                 SessionFactoryImplementor factory = hibernate.unwrap(SessionFactoryImplementor.class);
                 if (factory != null && registered.add(factory)) {
+                    interceptors.verify(factory.getSessionFactoryOptions());
                     CacheListener.register(factory);
                     LostUpdateGuard.register(factory);
                     CommitHooks.register(factory);

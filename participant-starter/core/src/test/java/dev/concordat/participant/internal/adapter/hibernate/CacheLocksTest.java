@@ -78,7 +78,7 @@ class CacheLocksTest {
                         "com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider")
                 .setProperty("hibernate.javax.cache.missing_cache_strategy", "create")
                 .buildSessionFactory();
-        new SessionFactoryPostProcessor().postProcessAfterInitialization(built, "sessionFactory");
+        new SessionFactoryPostProcessor(Set.of()).postProcessAfterInitialization(built, "sessionFactory");
         return built;
     }
 
