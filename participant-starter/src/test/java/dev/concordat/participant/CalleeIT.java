@@ -21,6 +21,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +98,29 @@ class CalleeIT {
         }
 
         @Transactional(noRollbackFor = Declined.class)
+        public void declineAfterReturning(boolean changesARow) {
+            writeReturning(changesARow);
+            throw new Declined(422);
+        }
+
+        public void writeReturning(boolean changesARow) {
+            jdbc.queryForList(
+                    "with added as (insert into note (text) select 'attempt' where ? returning text) select text from added",
+                    changesARow);
+        }
+
+        @Transactional
+        public void declineWithAnUndeclaredException() {
+            notes.write("attempt");
+            Cards.<RuntimeException>throwUndeclared(new TimeoutException());
+        }
+
+        @SuppressWarnings("unchecked") // As Kotlin and @SneakyThrows do.
+        private static <E extends Exception> void throwUndeclared(Exception checked) throws E {
+            throw (E) checked;
+        }
+
+        @Transactional(noRollbackFor = Declined.class)
         public void declineAfterReading() {
             notes.read();
             throw new Declined(422);
@@ -170,6 +194,9 @@ class CalleeIT {
             switch (operation) {
                 case "pin-403" -> cards.recordWrongPin(403);
                 case "pin-200" -> cards.recordWrongPin(200);
+                case "returning" -> cards.declineAfterReturning(true);
+                case "returning-nothing" -> cards.declineAfterReturning(false);
+                case "undeclared" -> cards.declineWithAnUndeclaredException();
                 case "reading" -> cards.declineAfterReading();
                 case "rolling-back" -> cards.declineAndRollBack();
                 case "serializable" -> cards.writeIfEmpty();
@@ -190,6 +217,7 @@ class CalleeIT {
                 case "logging-in-a-task" ->
                     CompletableFuture.runAsync(GlobalTransactionContext.wrap(() -> notes.write("joined log")))
                             .join();
+                case "logging-with-a-query" -> cards.writeReturning(true);
                 case "logging-independently" -> cards.logIndependently();
                 case "falling-back" -> {
                     cards.writeFallback();
@@ -234,6 +262,14 @@ class CalleeIT {
         assertThat(bank.notes()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"returning", "undeclared"})
+    void writeByAQueryOrBeforeAnUndeclaredExceptionAbortsToo(String operation) {
+        assertThat(call(operation).headers().firstValue(AbortHeader.NAME).orElseThrow())
+                .contains("branch-refused", "rollbackFor");
+        assertThat(bank.notes()).isEmpty();
+    }
+
     @Test
     void successStatusKeepsThatLocalTransaction() throws Exception {
         assertThat(call("pin-200").statusCode()).isEqualTo(200);
@@ -244,7 +280,7 @@ class CalleeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"reading", "rolling-back"})
+    @ValueSource(strings = {"reading", "rolling-back", "returning-nothing"})
     void errorStatusThatUndoesNoCommittedWriteDoesNotAbort(String operation) throws Exception {
         var response = call(operation);
 
@@ -253,7 +289,7 @@ class CalleeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"logging", "logging-in-a-task"})
+    @ValueSource(strings = {"logging", "logging-in-a-task", "logging-with-a-query"})
     void exceptionHandlersUndeclaredWriteIsRefused(String operation) {
         HttpResponse<String> response = call(operation);
 

@@ -219,8 +219,11 @@ final class InterceptingStatement implements InvocationHandler {
         if (result instanceof Number rows) {
             return rows.longValue() > 0;
         }
+        if (result instanceof ResultSet rows) {
+            return interceptor.returnsChangedRowsOfBranch() && rows.isBeforeFirst();
+        }
         if (result instanceof Boolean hasRows) {
-            return !hasRows && delegate.getUpdateCount() > 0;
+            return hasRows ? interceptor.returnsChangedRowsOfBranch() : delegate.getUpdateCount() > 0;
         }
         if (result instanceof int[] counts) {
             return Arrays.stream(counts).anyMatch(InterceptingStatement::isWrite);

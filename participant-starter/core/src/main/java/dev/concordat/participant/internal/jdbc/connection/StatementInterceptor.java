@@ -149,6 +149,13 @@ final class StatementInterceptor {
         }
     }
 
+    /** Whether the last statement is a branch's write that has a result instead of an update count. */
+    boolean returnsChangedRowsOfBranch() throws SQLException {
+        return transaction.branch() != null
+                && lastSql != null
+                && guard.rules().traits(lastSql).returnsChangedRows();
+    }
+
     /** Called after a statement has succeeded. */
     void onSuccess(DriverView.State before, boolean written) throws SQLException {
         target.variables().onSuccess();
@@ -174,9 +181,7 @@ final class StatementInterceptor {
     /** Refuses a write that reacts to a failure, and that the branch would undo together with the failed work. */
     private void refuseRecordOfFailure(BranchScope scope, boolean written) throws SQLException {
         boolean afterRollback = LocalTransactions.isAfterRollback();
-        if ((afterRollback || ErrorHandling.refusesWritesIn(scope))
-                // An INSERT that returns rows has no update count.
-                && (written || (lastSql != null && rules().traits(lastSql).onlyInserts()))) {
+        if (written && (afterRollback || ErrorHandling.refusesWritesIn(scope))) {
             throw afterRollback
                     ? Refusals.writeAfterRollback(scope.transaction())
                     : Guards.refuse(scope.transaction(), ErrorHandling.REFUSAL);

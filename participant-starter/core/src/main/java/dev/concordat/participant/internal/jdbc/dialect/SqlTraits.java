@@ -43,4 +43,7 @@ public interface SqlTraits {
 
     /** Whether it only adds rows, which neither overwrites a change nor outdates a loaded entity. */
     boolean onlyInserts();
+
+    /** Whether the rows of its result, if it has one, are rows that it has changed, as with {@code RETURNING}. */
+    boolean returnsChangedRows();
 }

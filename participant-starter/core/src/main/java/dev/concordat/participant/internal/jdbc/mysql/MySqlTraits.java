@@ -121,6 +121,11 @@ record MySqlTraits(
                         .toList());
     }
 
+    @Override
+    public boolean returnsChangedRows() {
+        return !targets.isEmpty();
+    }
+
     private static boolean isQuery(String statement) {
         return QUERY.matcher(statement).lookingAt()
                 && !WRITES.matcher(statement).find();

@@ -33,6 +33,8 @@ record PostgresTraits(
     private static final Pattern WRITES =
             Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b");
     private static final Pattern INSERT = Pattern.compile("(?s)insert\\b(?!.*\\bupdate\\b)");
+    private static final Pattern RETURNING =
+            Pattern.compile("(?s)(?:insert|update|delete|merge|with)\\b.*\\breturning\\b");
     private static final Pattern WITHOUT_SNAPSHOT = Pattern.compile("(?:set|reset|lock)\\b");
     private static final Pattern COMMAND =
             Pattern.compile("(commit|abort|end|begin|start\\s+transaction|prepare\\s+transaction"
@@ -139,6 +141,11 @@ record PostgresTraits(
     @Override
     public boolean takesSnapshot() {
         return !precedesSnapshot();
+    }
+
+    @Override
+    public boolean returnsChangedRows() {
+        return !likelyReadOnly && RETURNING.matcher(code).lookingAt();
     }
 
     @Override

@@ -9,10 +9,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.transaction.NoTransactionException;
-import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
-import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 
 /**
@@ -28,15 +25,10 @@ public final class CommitsAfterExceptions extends StaticMethodMatcherPointcut im
         this.source = source;
     }
 
-    /** Matches the methods that have a {@code noRollbackFor} or declare an exception. */
+    /** Matches every transactional method, because Kotlin and {@code @SneakyThrows} throw checked exceptions undeclared. */
     @Override
     public boolean matches(Method method, Class<?> type) {
-        TransactionAttribute attribute = source.getTransactionAttribute(method, type);
-        return attribute != null
-                && (method.getExceptionTypes().length > 0
-                        || (attribute instanceof RuleBasedTransactionAttribute rules
-                                && rules.getRollbackRules().stream()
-                                        .anyMatch(NoRollbackRuleAttribute.class::isInstance)));
+        return source.getTransactionAttribute(method, type) != null;
     }
 
     @Override

@@ -133,6 +133,19 @@ class PostgresTraitsTest {
         assertThat(parse(sql).onlyInserts()).isEqualTo(insert);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "UPDATE n SET i = i + 1 RETURNING i|true",
+                "with d as (delete from n returning i) select i from d|true",
+                "select * from n for update|false",
+                "with w as (select 'returning') select * from n for update|false",
+            })
+    void recognizesAWriteThatReturnsItsRows(String sql, boolean expected) {
+        assertThat(parse(sql).returnsChangedRows()).isEqualTo(expected);
+    }
+
     private static PostgresTraits parse(String sql) {
         return PostgresTraits.parse(sql, false);
     }
