@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider;
 import dev.concordat.participant.LastWriterWins;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
+import dev.concordat.participant.statements.Counters.Counter;
 import dev.concordat.participant.statements.Goods.Bicycle;
 import dev.concordat.participant.statements.Goods.Book;
 import dev.concordat.participant.statements.Goods.Cached;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -97,10 +99,14 @@ abstract class LostUpdatesContract {
     }
 
     private EntityManagerFactory unit(Map<String, Object> settings) {
+        return unit(settings, Goods.NAMES);
+    }
+
+    private EntityManagerFactory unit(Map<String, Object> settings, List<String> types) {
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
         jpa.setDataSource(service.dataSource("main"));
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        jpa.setManagedTypes(PersistenceManagedTypes.of(Goods.NAMES, List.of()));
+        jpa.setManagedTypes(PersistenceManagedTypes.of(types, List.of()));
         jpa.setJpaPropertyMap(settings);
         StatementInspector inspector = sql -> {
             statements.add(sql);
@@ -150,8 +156,12 @@ abstract class LostUpdatesContract {
     }
 
     private void call(TransactionRules rules, Runnable work) throws Exception {
+        call(rules, local, work);
+    }
+
+    private void call(TransactionRules rules, TransactionTemplate template, Runnable work) throws Exception {
         StatementsService.Caller caller = service.new Caller(rules);
-        caller.call(() -> local.executeWithoutResult(status -> work.run()));
+        caller.call(() -> template.executeWithoutResult(status -> work.run()));
         caller.commit();
     }
 
@@ -256,6 +266,41 @@ abstract class LostUpdatesContract {
         assertThat(value("select sold from product")).isEqualTo(8);
         assertThat(value("select trips from bicycle")).isEqualTo(8);
         assertThat(available()).isEqualTo(2);
+    }
+
+    static Stream<Arguments> counters() {
+        return Stream.of(
+                Arguments.of(new Counters.Typed(), "`order`"),
+                Arguments.of(new Counters.Composed(), "composed"),
+                Arguments.of(new Counters.JoinedByTable(), "joined_by_table"),
+                Arguments.of(new Counters.SharedKey(), "shared_key"),
+                Arguments.of(new Counters.DerivedKey(), "derived_key"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("counters")
+    void furtherMappingConflictsOnlyWithAnotherWrite(Counter counter, String table) throws Exception {
+        String name = service.postgres ? table.replace('`', '"') : table;
+        List<String> types = List.of(counter.getClass().getName(), Counters.Holder.class.getName());
+        try (EntityManagerFactory unit = unit(
+                Map.of("hibernate.hbm2ddl.auto", "update", "hibernate.cache.use_second_level_cache", false), types)) {
+            EntityManager counters = SharedEntityManagerCreator.createSharedEntityManager(unit);
+            TransactionTemplate own = new TransactionTemplate(service.initialize(new JpaTransactionManager(unit)));
+            Runnable hit =
+                    () -> counters.createQuery("from " + counter.getClass().getName(), Counter.class)
+                            .getSingleResult()
+                            .hit();
+            own.executeWithoutResult(status -> counters.persist(counter));
+
+            call(TestRules.CONVERSATION, own, hit);
+            assertThatThrownBy(() -> call(TestRules.CONVERSATION, own, () -> {
+                        hit.run();
+                        other.update("update " + name + " set hits = hits + 1");
+                    }))
+                    .isInstanceOf(ObjectOptimisticLockingFailureException.class);
+
+            assertThat(value("select hits from " + name)).isEqualTo(2);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -29,6 +30,7 @@ import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
+import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,8 @@ import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.SimpleCacheResolver;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.cache.support.CompositeCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -376,6 +380,32 @@ class CacheGuardTest {
         tenants.removeCache("notes");
 
         assertThat(Objects.requireNonNull(manager.getCache("notes")).get(KEY)).isNull();
+    }
+
+    static Stream<CacheManager> managers() {
+        ConcurrentMapCacheManager byValue = new ConcurrentMapCacheManager();
+        byValue.setStoreByValue(true);
+        byValue.setBeanClassLoader(CacheGuardTest.class.getClassLoader());
+        javax.cache.CacheManager provided = new CaffeineCachingProvider().getCacheManager();
+        provided.createCache("notes", new MutableConfiguration<>());
+        return Stream.of(
+                byValue, new JCacheCacheManager(provided), new CompositeCacheManager(new CaffeineCacheManager()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("managers")
+    void cacheOfAnyManagerWorksOutsideATransaction(CacheManager target) {
+        CacheManager manager =
+                (CacheManager) context.getBean(CacheBeans.class).postProcessAfterInitialization(target, "other");
+        Cache proxy = Objects.requireNonNull(manager.getCache("notes"));
+        Cache original = Objects.requireNonNull(target.getCache("notes"));
+
+        assertThat(manager).isInstanceOf(target.getClass());
+        assertThat(proxy).isInstanceOf(original.getClass());
+        assertThat(proxy.getName()).isEqualTo("notes");
+        assertThat(proxy.getNativeCache()).isSameAs(original.getNativeCache());
+        assertThat(proxy.get(KEY, () -> "value")).isEqualTo("value");
+        assertThat(original.get(KEY, String.class)).isEqualTo("value");
     }
 
     static class TenantCaches extends ConcurrentMapCacheManager {
