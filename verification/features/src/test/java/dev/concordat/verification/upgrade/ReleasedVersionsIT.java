@@ -40,8 +40,8 @@ class ReleasedVersionsIT {
             """;
 
     private final Http http = new Http(ServiceProcess.LIMIT);
-    private final Database shop = Ledgers.createDatabase("upgrade_shop");
-    private final Database stock = Ledgers.createDatabase("upgrade_stock");
+    private final Database shop = UpgradeLedgers.createDatabase("upgrade_shop");
+    private final Database stock = UpgradeLedgers.createDatabase("upgrade_stock");
 
     @AutoClose
     private final Broker broker = new Broker();
@@ -52,7 +52,8 @@ class ReleasedVersionsIT {
     void rollingUpgradeUnderLoadLosesAndRepeatsNothing(@TempDir Path directory) throws Exception {
         Release release = Release.latest();
         try (UpgradingCluster cluster = new UpgradingCluster(release, directory.resolve("coordinators"));
-                Ledgers ledgers = new Ledgers(release, cluster.urls(), broker.url(), directory.resolve("services"));
+                UpgradeLedgers ledgers =
+                        new UpgradeLedgers(release, cluster.urls(), broker.url(), directory.resolve("services"));
                 OrderLoad load = new OrderLoad()) {
             JavaProcess oldShop = ledgers.startReleased(shop);
             JavaProcess oldStock = ledgers.startReleased(stock);

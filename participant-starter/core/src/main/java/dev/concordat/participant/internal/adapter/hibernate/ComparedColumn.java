@@ -66,7 +66,7 @@ record ComparedColumn(int attribute, SelectableMapping mapping, Comparison compa
             Class<?> javaType = type.getReturnedClass();
             return Blob.class.isAssignableFrom(javaType) || Clob.class.isAssignableFrom(javaType)
                     ? List.of()
-                    : List.of(new ComparedColumn(position, basic, new ValueComparison(basic.getJdbcMapping())));
+                    : List.of(new ComparedColumn(position, basic, new AttributeComparison(basic.getJdbcMapping())));
         }
         if (attribute instanceof EmbeddableValuedModelPart embedded && type instanceof ComponentType component) {
             return ofEmbeddable(position, embedded.getEmbeddableTypeDescriptor(), component);
@@ -96,7 +96,7 @@ record ComparedColumn(int attribute, SelectableMapping mapping, Comparison compa
     private static Comparison inEmbeddable(ComponentType type, int property, Comparison comparison) {
         return (embeddable, row, index, session) -> {
             Object loaded = embeddable == null ? null : type.getPropertyValue(embeddable, property);
-            if (embeddable == null || !(comparison instanceof ValueComparison values)) {
+            if (embeddable == null || !(comparison instanceof AttributeComparison values)) {
                 return comparison.differs(loaded, row, index, session);
             }
             // A constructor or a setter may have normalized the loaded value.

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starts processes of {@link LedgerService} with the starter of a release or of this build. Closing kills them. */
-final class Ledgers implements AutoCloseable {
+final class UpgradeLedgers implements AutoCloseable {
 
     /** Libraries of other tests, which would only slow the start down. */
     private static final Pattern UNUSED = Pattern.compile(
@@ -35,7 +35,7 @@ final class Ledgers implements AutoCloseable {
     private final Path currentJar;
     private final ProcessReaper reaper;
 
-    Ledgers(Release release, List<URI> coordinators, String broker, Path directory) throws IOException {
+    UpgradeLedgers(Release release, List<URI> coordinators, String broker, Path directory) throws IOException {
         this.coordinators = coordinators;
         this.broker = broker;
         List<Path> current = ServiceJar.classPath().stream()

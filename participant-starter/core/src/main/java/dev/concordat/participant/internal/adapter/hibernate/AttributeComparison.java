@@ -13,7 +13,7 @@ import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a basic attribute with its column, which it reads and converts as Hibernate did for the loaded state. */
-record ValueComparison(JdbcMapping type) implements ComparedColumn.Comparison {
+record AttributeComparison(JdbcMapping type) implements ComparedColumn.Comparison {
 
     /** Repeats what the application's code did to a value while it was loaded. */
     interface Normalizer {
