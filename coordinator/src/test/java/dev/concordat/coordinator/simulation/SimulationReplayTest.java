@@ -17,7 +17,7 @@ class SimulationReplayTest {
      * The recorded fingerprint of the seeds below {@link #SEEDS}. Every change to the protocol or the simulation
      * changes it; update it from this test's failure. It must not differ between machines.
      */
-    private static final long RECORDED = -651392006025927271L;
+    private static final long RECORDED = 4009275529141864068L;
 
     @Test
     void sameSeedProducesTheSameRun() {

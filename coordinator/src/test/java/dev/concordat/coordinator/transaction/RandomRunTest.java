@@ -62,6 +62,9 @@ class RandomRunTest {
         all.remove(name(Rejection.TooManyBranches.class));
         all.remove(name(Rejection.DirectoryFull.class));
         all.remove(name(Rejection.DatabaseConflict.class));
+        // A node gives these before it proposes a command, so the state machine never does.
+        all.remove(name(Rejection.OlderThanLog.class));
+        all.remove(name(Rejection.AbortUnproven.class));
         // Sagas have a simulation of their own.
         all.remove(name(Rejection.NotASaga.class));
         all.remove(name(Rejection.OnlySteps.class));
