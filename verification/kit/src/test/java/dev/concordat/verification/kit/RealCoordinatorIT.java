@@ -6,8 +6,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class RealCoordinatorIT extends CoordinatorContract {
 
+    /** Starts the node before the first test takes its id, because a log presumes nothing about older ids. */
+    private static final URI URL = RealCoordinator.URL;
+
     @Override
     URI url() {
-        return RealCoordinator.URL;
+        return URL;
     }
 }
