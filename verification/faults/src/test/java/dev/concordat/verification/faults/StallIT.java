@@ -44,6 +44,9 @@ class StallIT {
 
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
+    /** Separates the ends of the products' stalls, because their backlogs would compete for the machine's processors. */
+    private static final Duration STAGGER = Duration.ofSeconds(5);
+
     @Test
     void aBackupOfMariaDbDisturbsNoLongerThanItLasts() throws IOException {
         verify(Map.of("mariadb", StallIT::mariaDb), List.of(Stall.BACKUP_LOCK), Duration.ofSeconds(8));
@@ -80,6 +83,7 @@ class StallIT {
             coordinator.start();
             Path jar = FailoverSite.serviceJar(directory);
             coordinator.awaitReady();
+            List<String> names = List.copyOf(products.keySet());
             products.forEach((name, product) -> {
                 Future<Boolean> run = threads.submit(() -> {
                     try (StallServers servers = product.call()) {
@@ -87,6 +91,7 @@ class StallIT {
                         site.warmUp();
                         for (Stall stall : stalls) {
                             together.arriveAndAwaitAdvance();
+                            Thread.sleep(STAGGER.multipliedBy(names.indexOf(name)));
                             Report report = site.run(stall, length);
                             print(name, stall, report);
                             checks.add(() -> check(name + " " + stall, report));
