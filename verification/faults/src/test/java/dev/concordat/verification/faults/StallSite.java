@@ -26,6 +26,7 @@ final class StallSite {
     /** The manual's budget: the application's pool, phase two, and the checks of long waits. */
     static final int SESSION_BUDGET = POOL_SIZE + 8 + 2;
 
+    /** How long the load runs as a warm-up and after a stall. The sleeps here shape the load, and wait for no result. */
     private static final Duration MARGIN = Duration.ofSeconds(4);
 
     private final URI coordinator;
@@ -87,6 +88,7 @@ final class StallSite {
                     ? load.prepare(servers.writingFor(length))
                     : withPrepared ? load.prepare(Duration.ZERO) : 0;
             load.start();
+            // The stall must meet a load that is already running.
             Thread.sleep(1_500);
             long begin = System.nanoTime();
             long end;
