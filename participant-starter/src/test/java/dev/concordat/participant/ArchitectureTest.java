@@ -60,6 +60,7 @@ class ArchitectureTest {
             "SagaNotSuspendedException",
             "SnapshotUnavailableException",
             "StrayThreadException",
+            "TurnFailure",
             "ToleratesRollback",
             "UnknownOutcomeException",
             "autoconfigure.ConcordatConnectionDetails",

@@ -16,6 +16,7 @@ import dev.concordat.coordinator.transaction.Command;
  * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
  * Level 9: the turns of a saga, and the rewind of log time. Level 10: tickets and the reported calls of plain REST callers.
  * Level 11: the origin of a transaction, and a limit on the names in summaries.
+ * Level 12: a turn of a saga can be cancelled alone.
  */
 public final class FeatureLevels {
 
@@ -25,7 +26,7 @@ public final class FeatureLevels {
      */
     public static final int FLOOR = 11;
 
-    private static final int NEWEST = 11;
+    private static final int NEWEST = 12;
 
     private FeatureLevels() {}
 

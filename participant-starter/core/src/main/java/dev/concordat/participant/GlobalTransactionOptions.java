@@ -112,6 +112,11 @@ public final class GlobalTransactionOptions {
         return values.resume;
     }
 
+    /** Returns what a failure undoes in a resumed saga. */
+    public TurnFailure onFailure() {
+        return values.onFailure;
+    }
+
     /** Returns a copy with the given name, or without one. */
     public GlobalTransactionOptions withName(@Nullable String newName) {
         return with(copy -> copy.name = newName);
@@ -222,6 +227,11 @@ public final class GlobalTransactionOptions {
         });
     }
 
+    /** Returns a copy whose {@linkplain GlobalTransactional#onFailure() failure} undoes this much of the saga that it resumes. */
+    public GlobalTransactionOptions withOnFailure(TurnFailure newOnFailure) {
+        return with(copy -> copy.onFailure = newOnFailure);
+    }
+
     private GlobalTransactionOptions with(Consumer<Values> change) {
         Values copy = values.copy();
         change.accept(copy);
@@ -271,7 +281,7 @@ public final class GlobalTransactionOptions {
                 + ", awaitCompletion=" + awaitCompletion() + ", snapshot=" + snapshot() + ", idempotencyKey="
                 + (idempotencyKey() == null ? null : "(set)") + ", sharedIdempotencyKey=" + sharedIdempotencyKey()
                 + ", tolerateUncomparedArguments=" + tolerateUncomparedArguments() + ", saga=" + saga() + ", resume="
-                + resume() + "]";
+                + resume() + ", onFailure=" + onFailure() + "]";
     }
 
     /** The options' state. It changes only before the constructor gets it, whose final field publishes it safely. */
@@ -294,6 +304,7 @@ public final class GlobalTransactionOptions {
         private boolean tolerateUncomparedArguments;
         private boolean saga;
         private @Nullable TransactionId resume;
+        private TurnFailure onFailure = TurnFailure.ABORT_SAGA;
 
         Values copy() {
             Values copy = new Values();
@@ -314,6 +325,7 @@ public final class GlobalTransactionOptions {
             copy.tolerateUncomparedArguments = tolerateUncomparedArguments;
             copy.saga = saga;
             copy.resume = resume;
+            copy.onFailure = onFailure;
             return copy;
         }
 
@@ -335,7 +347,8 @@ public final class GlobalTransactionOptions {
                     sharedIdempotencyKey,
                     tolerateUncomparedArguments,
                     saga,
-                    resume);
+                    resume,
+                    onFailure);
         }
     }
 }

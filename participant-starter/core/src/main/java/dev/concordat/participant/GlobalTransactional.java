@@ -77,6 +77,9 @@ public @interface GlobalTransactional {
      */
     String resume() default "";
 
+    /** What an exception undoes in a method with {@link #resume()}: the whole saga, or only the work of this call. */
+    TurnFailure onFailure() default TurnFailure.ABORT_SAGA;
+
     /**
      * Exclusive locks to acquire before the method runs, as SpEL expressions over its parameters, such as {@code
      * "'customer:' + #id"}. An expression yields one name or a collection of names. The locks are released when the

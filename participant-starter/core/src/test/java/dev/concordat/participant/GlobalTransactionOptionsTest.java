@@ -45,6 +45,7 @@ class GlobalTransactionOptionsTest {
                 .withAwaitCompletion(Duration.ZERO)
                 .withSnapshot("a")
                 .withResume(SAGA)
+                .withOnFailure(TurnFailure.SUSPEND)
                 .withTolerateLostCalls(true)
                 .withSharedIdempotencyKey(true)
                 .withTolerateUncomparedArguments(true)
@@ -66,6 +67,7 @@ class GlobalTransactionOptionsTest {
         assertThat(options.sharedIdempotencyKey()).isTrue();
         assertThat(options.tolerateUncomparedArguments()).isTrue();
         assertThat(options.resume()).isEqualTo(SAGA);
+        assertThat(options.onFailure()).isEqualTo(TurnFailure.SUSPEND);
         assertThat(options.withName("other").saga()).isTrue();
         assertThat(options.rollbackFor()).containsExactly(IOException.class);
         assertThat(options.idempotencyKey()).isEqualTo("key");

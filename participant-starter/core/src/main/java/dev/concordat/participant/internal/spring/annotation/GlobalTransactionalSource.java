@@ -93,6 +93,7 @@ final class GlobalTransactionalSource {
                 .withTolerateLostCalls(annotation.tolerateLostCalls())
                 .withSharedIdempotencyKey(annotation.sharedIdempotencyKey())
                 .withTolerateUncomparedArguments(annotation.tolerateUncomparedArguments())
+                .withOnFailure(annotation.onFailure())
                 .withPrepare(annotation.prepare());
         options = with(options, annotation.timeout(), GlobalTransactionOptions::withTimeout);
         options = with(options, annotation.lockWait(), GlobalTransactionOptions::withLockWait);

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.demarcation;
 
+import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
@@ -113,6 +114,9 @@ public final class OptionRules {
     }
 
     private static @Nullable String sagaRefusal(GlobalTransactionOptions options, CallerState caller, Action action) {
+        if (options.onFailure() == TurnFailure.SUSPEND && options.resume() == null) {
+            return "onFailure = SUSPEND applies only to a call that resumes a saga. Add resume, or remove onFailure";
+        }
         if (!options.saga()) {
             return null;
         }
