@@ -131,6 +131,48 @@ class ListenersIT {
         assertReceives(mail, "committed c", "committed d");
     }
 
+    private void inSaga(Runnable work) {
+        shop.context()
+                .getBean(GlobalTransactionTemplate.class)
+                .execute(GlobalTransactionOptions.DEFAULTS.withSaga(), saga -> {
+                    work.run();
+                    return true;
+                });
+    }
+
+    @Test
+    void sagaRejectsAListenerWhoseLocalTransactionWritesNothing() {
+        assertThatThrownBy(() -> inSaga(() -> shop.inTransaction(() -> shop.publish("a"))))
+                .hasMessageContainingAll("wrote nothing", "confirm handler");
+        assertThatThrownBy(() -> inSaga(() -> stock.call(() -> stock.inTransaction(() -> stock.publish("b")))))
+                .isInstanceOf(HttpServerErrorException.class);
+
+        assertThat(shop.received()).containsExactly("rolled back a");
+        assertThat(stock.received()).containsExactly("rolled back b");
+    }
+
+    @Test
+    void sagaRejectsAnEventWithoutALocalTransaction() {
+        assertThatThrownBy(() -> inSaga(
+                        () -> shop.context().publishEvent(new EventService.CompletionEvent(() -> observed.add("ran")))))
+                .hasMessageContaining("has no local transaction");
+
+        assertThat(observed).isEmpty();
+    }
+
+    @Test
+    void sagaRunsTheListenerOfALocalTransactionThatWritesAfterItsOutcome() {
+        inSaga(() -> {
+            shop.inTransaction(() -> {
+                shop.insert(item);
+                shop.publish("a");
+            });
+            assertThat(shop.received()).isEmpty();
+        });
+
+        assertReceives(shop, "committed a");
+    }
+
     @Test
     void listenersFollowAnAbortInWhichNothingWrites() {
         abort(this::publishWithoutWriting);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.listeners;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.EarlyCallbacks;
 import dev.concordat.participant.internal.transaction.context.RegisteredThreadLocals;
 import dev.concordat.participant.internal.transaction.context.ScopeCallbacks;
 import java.lang.reflect.Method;
@@ -38,7 +39,12 @@ final class ListenerAdapter extends TransactionalApplicationListenerMethodAdapte
         ScopeCallbacks global = ScopeCallbacks.current().orElse(null);
         boolean local = ScopeCallbacks.isInLocalTransaction();
         boolean reactive = !local && event.getSource() instanceof TransactionContext;
-        if (reactive || BranchScope.current().isEmpty() || (global == null && !local)) {
+        if (reactive || BranchScope.current().isEmpty()) {
+            super.onApplicationEvent(event);
+        } else if (global == null && !local) {
+            if (!isDefaultExecution() && shouldHandle(event)) {
+                EarlyCallbacks.rejectWithoutLocalTransaction(getListenerId());
+            }
             super.onApplicationEvent(event);
         } else if (getTransactionPhase() == TransactionPhase.BEFORE_COMMIT) {
             if (global == null || local) {
@@ -85,7 +91,7 @@ final class ListenerAdapter extends TransactionalApplicationListenerMethodAdapte
         }
     }
 
-    private final class AfterCompletion implements TransactionSynchronization {
+    private final class AfterCompletion implements EarlyCallbacks.Listener {
 
         private final ApplicationEvent event;
         private final RegisteredThreadLocals.Snapshot publisher = threadLocals.capture();

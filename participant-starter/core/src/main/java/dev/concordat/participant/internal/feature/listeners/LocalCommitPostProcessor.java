@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.listeners;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.EarlyCallbacks;
 import dev.concordat.participant.internal.transaction.context.ScopeCallbacks;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -26,6 +27,7 @@ public final class LocalCommitPostProcessor implements BeanPostProcessor {
                     if (transaction.isNewTransaction() && !transaction.isNested()) {
                         BranchScope.current().ifPresent(scope -> admission.get().requireRoomForLocalCommit(scope));
                         ScopeCallbacks.takeOverSynchronizations();
+                        EarlyCallbacks.rejectAfterCommit();
                     }
                 }
             });

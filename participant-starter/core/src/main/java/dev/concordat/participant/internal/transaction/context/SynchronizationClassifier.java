@@ -46,6 +46,7 @@ final class SynchronizationClassifier {
             "org.springframework.orm.",
             "org.mybatis.spring.",
             RollbackObserver.class.getName(),
+            EarlyCallbacks.class.getName(),
             "dev.concordat.participant.internal.adapter.hibernate.",
             "dev.concordat.outbox.internal.");
 
@@ -116,7 +117,7 @@ final class SynchronizationClassifier {
             }
             return false;
         }
-        if (type == RollbackObserver.class || followsSuspension(type)) {
+        if (type == RollbackObserver.class || type == EarlyCallbacks.class || followsSuspension(type)) {
             return false;
         }
         return overrides(type, AFTER_COMMIT)
