@@ -2,6 +2,8 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.feature.cache.CacheBeans;
 import dev.concordat.participant.internal.feature.cache.CacheGuard;
+import dev.concordat.participant.internal.spring.properties.ExcludedBeansProperties;
+import dev.concordat.participant.internal.support.FinalBeans;
 import dev.concordat.participant.internal.transaction.context.EarlyCacheChanges;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -16,6 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 
 /** Guards Spring's caches inside global transactions. */
 @AutoConfiguration
@@ -24,8 +27,9 @@ class CachingAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static CacheBeans concordatCacheBeans(ConfigurableListableBeanFactory beans) {
-        return new CacheBeans(beans);
+    static CacheBeans concordatCacheBeans(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new CacheBeans(
+                new FinalBeans(beans, ExcludedBeansProperties.read(environment).excludedBeans()));
     }
 
     /**

@@ -24,6 +24,8 @@ import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
+import dev.concordat.participant.internal.spring.properties.ExcludedBeansProperties;
+import dev.concordat.participant.internal.support.FinalBeans;
 import dev.concordat.participant.internal.support.MemberCheck;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.spi.Enlister;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -46,6 +49,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -163,8 +167,10 @@ class OutboxAutoConfiguration {
     }
 
     @Bean
-    static DirectSendPostProcessor concordatDirectSendPostProcessor() {
-        return new DirectSendPostProcessor();
+    static DirectSendPostProcessor concordatDirectSendPostProcessor(
+            ConfigurableListableBeanFactory beans, Environment environment) {
+        return new DirectSendPostProcessor(
+                new FinalBeans(beans, ExcludedBeansProperties.read(environment).excludedBeans()));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -14,6 +14,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
+import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -148,6 +149,23 @@ class JmsProvidersIT extends BrokerCases {
 
         assertThatThrownBy(() -> work.both(() -> direct.convertAndSend(name, "direct")))
                 .hasMessageContainingAll("JmsTemplate.convertAndSend", "bypass the outbox");
+    }
+
+    @Test
+    void rejectsADirectSendThroughAFactoryOfAnyClass() {
+        ConnectionFactory target = BROKERS.factory(JmsProvider.CLASSIC, true);
+        ConnectionFactory unknown = (ConnectionFactory) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ConnectionFactory.class},
+                (proxy, method, arguments) -> method.invoke(target, arguments));
+        JmsTemplate direct = new JmsTemplate(bean(unknown));
+        direct.setReceiveTimeout(TIMEOUT.toMillis());
+
+        assertThatThrownBy(() -> work.both(() -> direct.convertAndSend(name, "direct")))
+                .hasMessageContaining("bypass the outbox");
+        direct.convertAndSend(name, "outside");
+
+        assertThat(direct.receiveAndConvert(name)).isEqualTo("outside");
     }
 
     @Test

@@ -1,9 +1,14 @@
 package dev.concordat.outbox.internal.capture;
 
+import dev.concordat.participant.internal.support.FinalBeans;
 import dev.concordat.participant.internal.support.TransparentProxy;
+import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
@@ -16,13 +21,17 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
             "org.apache.kafka.clients.producer.KafkaProducer", Pattern.compile("send"),
             "org.springframework.rabbit.stream.producer.RabbitStreamTemplate", Pattern.compile("send|convertAndSend"));
 
-    private static final Pattern LIBRARY =
-            Pattern.compile("(org\\.(springframework|apache|messaginghub)|com\\.rabbitmq)\\..*");
+    private static final Pattern LIBRARY = Pattern.compile(
+            "(org\\.(springframework|apache|messaginghub)|com\\.(rabbitmq|ibm|solacesystems|azure|amazon|tibco)|oracle)\\..*");
+
+    private static final int HIDDEN = Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC;
 
     private final Map<Class<?>, Pattern> watchedTypes = new HashMap<>();
+    private final FinalBeans finalBeans;
 
     /** Creates a post-processor for the libraries on the class path. */
-    public DirectSendPostProcessor() {
+    public DirectSendPostProcessor(FinalBeans finalBeans) {
+        this.finalBeans = finalBeans;
         WATCHED.forEach((type, methods) -> {
             if (ClassUtils.isPresent(type, null)) {
                 watchedTypes.put(ClassUtils.resolveClassName(type, null), methods);
@@ -33,21 +42,26 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         for (Map.Entry<Class<?>, Pattern> watched : watchedTypes.entrySet()) {
-            if (watched.getKey().isInstance(bean) && isProxyable(bean.getClass())) {
+            if (watched.getKey().isInstance(bean) && !exposesFields(bean.getClass())) {
                 DirectSends sends = new DirectSends(name);
-                return TemplatePostProcessor.proxy(bean, call -> {
+                MethodInterceptor advice = call -> {
                     if (watched.getValue().matcher(call.getMethod().getName()).matches()) {
                         sends.rejectInTransaction();
                     }
                     return call.proceed();
-                });
+                };
+                return AopUtils.isCglibProxy(bean) || TransparentProxy.canExtend(bean.getClass())
+                        ? TemplatePostProcessor.proxy(bean, advice)
+                        : finalBeans.advise(bean, name, advice, "its messages could be sent before the decision");
             }
         }
         return bean;
     }
 
     /** A proxy has empty fields, which an application that wrote the class may read. */
-    private static boolean isProxyable(Class<?> type) {
-        return LIBRARY.matcher(type.getName()).matches() && TransparentProxy.canExtend(type);
+    private static boolean exposesFields(Class<?> type) {
+        return !LIBRARY.matcher(type.getName()).matches()
+                && (type.getEnclosingClass() != null
+                        || Stream.of(type.getDeclaredFields()).anyMatch(field -> (field.getModifiers() & HIDDEN) == 0));
     }
 }

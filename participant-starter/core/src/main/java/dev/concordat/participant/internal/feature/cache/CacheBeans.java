@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.feature.cache;
 
+import dev.concordat.participant.internal.support.FinalBeans;
 import dev.concordat.participant.internal.support.TransparentProxy;
 import java.util.Arrays;
 import java.util.List;
@@ -10,14 +11,10 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.scope.ScopedObject;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.util.ClassUtils;
@@ -27,15 +24,14 @@ import org.springframework.util.ReflectionUtils;
 /** Gives {@code Cache} beans, and the caches of {@code CacheManager} beans, the advice {@link DirectCacheCalls}. */
 public final class CacheBeans implements BeanPostProcessor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CacheBeans.class);
     private static final String TRANSACTION_AWARE =
             "org.springframework.cache.transaction.TransactionAwareCacheDecorator";
 
-    private final ConfigurableListableBeanFactory beans;
+    private final FinalBeans finalBeans;
     private final PendingEvictions pending = new PendingEvictions();
 
-    public CacheBeans(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
+    public CacheBeans(FinalBeans finalBeans) {
+        this.finalBeans = finalBeans;
     }
 
     PendingEvictions pending() {
@@ -44,34 +40,24 @@ public final class CacheBeans implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof CacheManager || bean instanceof Cache) || bean instanceof ScopedObject) {
+        if (!(bean instanceof CacheManager || bean instanceof Cache)
+                || bean instanceof ScopedObject
+                || (bean instanceof Cache advised && findAdvice(advised).isPresent())) {
             return bean;
         }
         // The final methods of Spring's managers only return settings.
         boolean extensible = CacheProxies.hasFinalMethodsOnlyIn(
                 bean.getClass(), bean instanceof Cache ? CacheProxies.SPRING_CACHES : "org.springframework.");
-        if (!extensible && !AopUtils.isJdkDynamicProxy(bean) && !isDeclaredAsInterface(name)) {
-            LOG.warn(
-                    "Direct changes of a cache are not repeated after a global commit, because its bean has a final class or"
-                            + " method. Declare the bean with the type CacheManager or Cache, bean={}",
-                    name);
-            return bean;
+        if (!extensible) {
+            return finalBeans.advise(
+                    bean,
+                    name,
+                    bean instanceof Cache cache ? new DirectCacheCalls(cache, pending) : new ManagerAdvice(),
+                    "an eviction would not be repeated after a global commit, and an old value could stay cached");
         }
-        if (bean instanceof Cache cache) {
-            return advise(cache);
-        }
-        return extensible
-                ? TransparentProxy.ofClass(bean, new ManagerAdvice(), undeclared -> {})
-                : TransparentProxy.ofInterfaces(bean, new ManagerAdvice(), undeclared -> {});
-    }
-
-    /** A bean that is declared with its class may be injected by it. */
-    private boolean isDeclaredAsInterface(String name) {
-        return beans.containsBeanDefinition(name)
-                && beans.getMergedBeanDefinition(name)
-                        .getResolvableType()
-                        .toClass()
-                        .isInterface();
+        return bean instanceof Cache cache
+                ? advise(cache)
+                : TransparentProxy.ofClass(bean, new ManagerAdvice(), undeclared -> {});
     }
 
     private Cache advise(Cache cache) {

@@ -47,6 +47,8 @@ final class CacheProxies {
     private static Stream<Class<?>> finalMethodOwners(Class<?> type) {
         return Stream.of(type.getMethods())
                 .filter(method -> Modifier.isFinal(method.getModifiers()))
+                // The language requires these to be final. Cache2k's manager has one, for its setup.
+                .filter(method -> !method.isAnnotationPresent(SafeVarargs.class))
                 .<Class<?>>map(Method::getDeclaringClass)
                 .filter(owner -> owner != Object.class);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider;
+import dev.concordat.participant.internal.support.FinalBeans;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -89,7 +91,7 @@ class CacheGuardTest {
 
         @Bean
         static CacheBeans caches(ConfigurableListableBeanFactory beans) {
-            return new CacheBeans(beans);
+            return new CacheBeans(new FinalBeans(beans, Set.of("excluded")));
         }
     }
 
@@ -366,6 +368,23 @@ class CacheGuardTest {
         assertThat(proxy.getNativeCache()).isSameAs(original.getNativeCache());
         proxy.put(KEY, "value");
         assertThat(original.get(KEY, String.class)).isEqualTo("value");
+    }
+
+    @Test
+    void finalManagerStopsTheStartUnlessItIsDeclaredAsAnInterfaceOrExcluded() {
+        final class FinalManager extends ConcurrentMapCacheManager {}
+        CacheBeans caches = context.getBean(CacheBeans.class);
+        FinalManager target = new FinalManager();
+        context.registerBean("byClass", FinalManager.class, () -> target);
+        context.registerBean("byInterface", CacheManager.class, () -> target);
+
+        assertThatThrownBy(() -> context.getBean("byClass"))
+                .rootCause()
+                .hasMessageContainingAll("an interface as the return type", "'byClass' to concordat.excluded-beans");
+        assertThat(context.getBean("byInterface"))
+                .isInstanceOf(CacheManager.class)
+                .isNotSameAs(target);
+        assertThat(caches.postProcessAfterInitialization(target, "excluded")).isSameAs(target);
     }
 
     @Test
