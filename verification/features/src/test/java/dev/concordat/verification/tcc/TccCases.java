@@ -1,5 +1,8 @@
 package dev.concordat.verification.tcc;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.concordat.verification.probe.UnseenClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -192,7 +195,7 @@ abstract class TccCases {
     }
 
     @Test
-    void failedExternalTryIsCancelledEvenIfItsRetryCommits() {
+    void retryOfAnExternalTryKeepsItsKeyAndIsNotCancelled() {
         admin.update("insert into fault values (?)", item + " charge");
         RetryTemplate retries = new RetryTemplate(
                 RetryPolicy.builder().maxRetries(1).delay(Duration.ZERO).build());
@@ -205,10 +208,79 @@ abstract class TccCases {
             }
         }));
 
+        awaitEffects("capture receipt", "charge");
+        assertThat(keysOf("charge")).containsExactly(id + ":1.0tcc", id + ":1.0tcc");
+        assertThat(statesOf(id)).containsExactly("confirmed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void abortCancelsTheAttemptsOfAnExternalTryOnce(boolean saga) {
+        admin.update("insert into fault values (?)", item + " charge");
+
+        assertThatThrownBy(() -> global.execute(options(saga), transaction -> {
+                    assertThatThrownBy(() -> seats.charge(item, Duration.ZERO)).hasMessageContaining("planned");
+                    return seats.charge(item, Duration.ZERO);
+                }))
+                .hasMessageContaining("planned");
+
+        awaitEffects("void null");
+        assertThat(keysOf("charge")).hasSize(2).containsOnly(keysOf("void").getFirst());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void secondExternalTryReplacesOneThatFailed(boolean saga) throws InterruptedException {
+        admin.update("insert into fault values (?)", item + " charge");
+
+        TransactionId id = global.execute(options(saga), transaction -> {
+            assertThatThrownBy(() -> seats.charge(item, Duration.ZERO)).hasMessageContaining("planned");
+            admin.update("delete from fault");
+            seats.charge(item, Duration.ofMillis(1));
+            return transaction.id();
+        });
+
         awaitEffects("capture receipt", "charge", "void null");
-        assertThat(seats.outside())
-                .contains(item + " charge " + id + ":1.0tcc", item + " void " + id + ":1.0tcc")
-                .doesNotContain(item + " void " + id + ":2.0tcc");
+        assertThat(keysOf("charge")).doesNotHaveDuplicates();
+        assertThat(keysOf("void")).containsExactly(keysOf("charge").getFirst());
+        assertThat(UnseenClient.builder()
+                        .baseUrl(SharedServers.shared().coordinator())
+                        .build()
+                        .get()
+                        .uri("/v1/transactions/" + id + "/unlisted")
+                        .retrieve()
+                        .body(String.class))
+                .doesNotContain("0tcc");
+    }
+
+    @Test
+    void caughtFailureOfTheLastExternalTryAborts() {
+        admin.update("insert into fault values (?)", item + " charge");
+
+        assertThatThrownBy(() -> committing(() -> assertThatThrownBy(() -> seats.charge(item, Duration.ZERO))))
+                .hasMessageContainingAll("the TCC branch 'charge' failed", "@ToleratesRollback")
+                .hasMessageNotContaining("local transaction");
+
+        awaitEffects("void null");
+    }
+
+    private static GlobalTransactionOptions options(boolean saga) {
+        return saga ? GlobalTransactionOptions.DEFAULTS.withSaga() : GlobalTransactionOptions.DEFAULTS;
+    }
+
+    private List<String> keysOf(String action) {
+        String prefix = item + " " + action + " ";
+        return seats.outside().stream()
+                .filter(call -> call.startsWith(prefix))
+                .map(call -> call.substring(prefix.length()))
+                .toList();
+    }
+
+    private List<String> statesOf(TransactionId id) {
+        return admin.query(
+                "select state from concordat_tcc where transaction_id = ?",
+                (row, number) -> row.getString(1),
+                id.value());
     }
 
     @Test

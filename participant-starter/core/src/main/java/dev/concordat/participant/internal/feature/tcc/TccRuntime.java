@@ -106,14 +106,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             throw method.invalid("needs a DataSource bean for its records", "Configure a DataSource.");
         }
         TccRouter router = resources.register(method, participant);
-        TccResource resource = Objects.requireNonNull(router.primary());
-        try (Enlistment enlistment = participant
-                .enlister()
-                .enlist(router, "the TCC branch '" + method.name() + "'")
-                .orElseThrow()) {
-            return new TccTry(method, resource, values, enlistment, call, participant.guards())
-                    .run(handlers.threadContext());
-        }
+        return new TccTry(method, router, values, handlers.threadContext(), call, participant.guards())
+                .run(participant.enlister());
     }
 
     @Override

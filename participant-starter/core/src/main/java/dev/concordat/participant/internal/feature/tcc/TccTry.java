@@ -1,5 +1,11 @@
 package dev.concordat.participant.internal.feature.tcc;
 
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.internal.transaction.resource.ScopeEnlister;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
@@ -29,43 +35,95 @@ final class TccTry {
     private final TccResource resource;
     private final TccDatabase database;
     private final TccValues values;
-    private final Enlistment enlistment;
+    private final TccRouter router;
+    private final TccThreadContext threadContext;
     private final MethodInvocation call;
     private final PlaceholderBranches guards;
     private final BranchScope scope = BranchScope.current().orElseThrow();
     private boolean guarded;
     private boolean mayHaveCommitted;
 
+    /** Whether the record of an external try is committed, and still waits for a result. */
+    private boolean trying;
+
+    private @Nullable StoredArguments received;
+
     TccTry(
             TccMethod method,
-            TccResource resource,
+            TccRouter router,
             TccValues values,
-            Enlistment enlistment,
+            TccThreadContext threadContext,
             MethodInvocation call,
             PlaceholderBranches guards) {
         this.guards = guards;
         this.method = method;
-        this.resource = resource;
+        this.router = router;
+        this.resource = Objects.requireNonNull(router.primary());
         this.database = resource.database();
         this.values = values;
-        this.enlistment = enlistment;
+        this.threadContext = threadContext;
         this.call = call;
     }
 
     @Nullable
-    Object run(TccThreadContext threadContext) throws Throwable {
+    Object run(Enlister enlister) throws Throwable {
+        Enlistment enlistment = enlist(enlister);
+        Object result;
+        try (enlistment) {
+            result = runIn(enlistment);
+        } catch (Throwable e) {
+            if (trying) {
+                List<StoredArguments> arguments = Stream.concat(
+                                Stream.ofNullable(received), storableArguments().stream())
+                        .distinct()
+                        .toList();
+                FailedTries.add(scope, method, enlistment.branch().branch(), arguments);
+            }
+            throw e;
+        }
+        if (method.external()) {
+            FailedTries.markReplaced(scope);
+        }
+        return result;
+    }
+
+    private Enlistment enlist(Enlister enlister) {
+        String operation = "the TCC branch '" + method.name() + "'";
+        Optional<BranchId> repeated =
+                method.external() ? FailedTries.takeRepeated(scope, method, this::storableArguments) : Optional.empty();
+        trying = repeated.isPresent();
+        mayHaveCommitted = trying;
+        return repeated.map(branch -> ScopeEnlister.reopen(scope, branch, router, operation))
+                .orElseGet(() -> enlister.enlist(router, operation).orElseThrow());
+    }
+
+    private StoredArguments currentArguments() {
+        return new StoredArguments(
+                values.writeArguments(method, call.getArguments()),
+                threadContext.capture(method.omittedThreadLocals()));
+    }
+
+    /** Values that cannot be stored equal those of no earlier try. A try that gets them reports the problem. */
+    private Optional<StoredArguments> storableArguments() {
+        try {
+            return Optional.of(currentArguments());
+        } catch (IllegalArgumentException | IllegalStateException unstorable) {
+            return Optional.empty();
+        }
+    }
+
+    private @Nullable Object runIn(Enlistment enlistment) throws Throwable {
         Object result;
         try {
             if (!database.isSupported()) {
-                throw refused("its database cannot store TCC records. Use PostgreSQL, MySQL or MariaDB");
+                throw refused(enlistment, "its database cannot store TCC records. Use PostgreSQL, MySQL or MariaDB");
             }
-            StoredArguments arguments = new StoredArguments(
-                    values.writeArguments(method, call.getArguments()),
-                    threadContext.capture(method.omittedThreadLocals()));
-            guardIfLocked();
+            StoredArguments arguments = currentArguments();
+            received = arguments;
+            guardIfLocked(enlistment);
             PersistenceContexts contexts = PersistenceContexts.suspend(call.getArguments());
             try {
-                result = method.external() ? runExternal(arguments, contexts) : runLocal(arguments, contexts);
+                result = method.external() ? runExternal(enlistment, arguments, contexts) : runLocal(enlistment, arguments, contexts);
             } finally {
                 contexts.resume();
             }
@@ -84,35 +142,41 @@ final class TccTry {
         return result;
     }
 
-    private @Nullable Object runLocal(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
-        return database.<@Nullable Object, Throwable>inTryTransaction(definition(), status -> {
-            insert(State.TRIED, arguments);
-            Object result = proceed(status, arguments, contexts);
+    private @Nullable Object runLocal(Enlistment enlistment, StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
+        return database.<@Nullable Object, Throwable>inTryTransaction(definition(enlistment), status -> {
+            insert(enlistment, State.TRIED, arguments);
+            Object result = proceed(enlistment, status, arguments, contexts);
             // The method itself may have acquired the first lock.
-            guardIfLocked();
+            guardIfLocked(enlistment);
             mayHaveCommitted = true;
             return result;
         });
     }
 
     /** The record's lock is held during the call, so that a cancel cannot run before the effect that it undoes. */
-    private @Nullable Object runExternal(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
-        database.inIndependentTransaction(TccDatabase.REQUIRES_NEW, status -> {
-            insert(State.TRYING, arguments);
-            mayHaveCommitted = true;
-            return true;
-        });
-        return database.<@Nullable Object, Throwable>inIndependentTransaction(definition(), status -> {
+    private @Nullable Object runExternal(Enlistment enlistment, StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
+        // The record has the arguments of the first attempt, which may have changed them.
+        String repeated = trying ? TccValues.format(method, arguments) : null;
+        if (!trying) {
+            database.inIndependentTransaction(TccDatabase.REQUIRES_NEW, status -> {
+                insert(enlistment, State.TRYING, arguments);
+                mayHaveCommitted = true;
+                return true;
+            });
+            trying = true;
+        }
+        return database.<@Nullable Object, Throwable>inIndependentTransaction(definition(enlistment), status -> {
             if (database.store().state(enlistment.branch(), true).orElse(null) != State.TRYING) {
-                throw refused("it was cancelled before its try began");
+                trying = false;
+                throw refused(enlistment, "it was cancelled before its try began, or an earlier attempt has ended it");
             }
             // Written first, so that its absence afterwards reveals a rollback by the database.
-            database.store().setTried(enlistment.branch(), null, null);
-            return proceed(status, arguments, contexts);
+            database.store().setTried(enlistment.branch(), repeated, null);
+            return proceed(enlistment, status, arguments, contexts);
         });
     }
 
-    private void guardIfLocked() {
+    private void guardIfLocked(Enlistment enlistment) {
         // The coordinators know a step, so they keep the locks for it without a guard.
         if (!guarded && ScopeLocks.isAnyHeld(scope) && SagaContext.of(scope).isEmpty()) {
             guards.enlist(enlistment.branch());
@@ -120,15 +184,15 @@ final class TccTry {
         }
     }
 
-    private void insert(State state, StoredArguments arguments) {
+    private void insert(Enlistment enlistment, State state, StoredArguments arguments) {
         String column = TccValues.format(method, arguments);
 
         if (!TccCalls.beginTry(() -> database.store().insert(enlistment, method.name(), state, column))) {
-            throw refused("it has already been cancelled or tried; this call is late or a duplicate");
+            throw refused(enlistment, "it has already been cancelled or tried; this call is late or a duplicate");
         }
     }
 
-    private @Nullable Object proceed(TransactionStatus status, StoredArguments before, PersistenceContexts contexts)
+    private @Nullable Object proceed(Enlistment enlistment, TransactionStatus status, StoredArguments before, PersistenceContexts contexts)
             throws Throwable {
         Object result = TccCalls.run(enlistment.branch(), call::proceed);
         boolean mutable = Arrays.stream(call.getArguments()).anyMatch(TccTry::isMutable);
@@ -165,7 +229,7 @@ final class TccTry {
                 : TccValues.format(method, new StoredArguments(after, before.context()));
     }
 
-    private TransactionDefinition definition() {
+    private TransactionDefinition definition(Enlistment enlistment) {
         DefaultTransactionDefinition definition = new DefaultTransactionDefinition(method.attribute());
         definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         definition.setReadOnly(false);
@@ -179,7 +243,7 @@ final class TccTry {
         return definition;
     }
 
-    private BranchRefusedException refused(String reason) {
+    private BranchRefusedException refused(Enlistment enlistment, String reason) {
         return Guards.refuse(
                 enlistment.branch().transaction(),
                 "the TCC branch '" + method.name() + "' (" + enlistment.branch().branch() + ") did not run: " + reason);

@@ -70,10 +70,7 @@ final class BranchLifecycle {
 
     /** The supplier throws {@link IllegalArgumentException} if the id would be too long. */
     private BranchId open(Supplier<BranchId> idSupplier) {
-        if (sealed) {
-            throw new IllegalStateException(
-                    "the transaction has already ended in this service, so no more work can join it");
-        }
+        requireUnsealed();
         // Whether a branch counts is known only when it has voted, so a transaction at the limit may still open one.
         if (list.get().exceedsBranchLimit()) {
             throw exceeded(ExceededLimit.branches());
@@ -90,6 +87,19 @@ final class BranchLifecycle {
         branches.put(branch, new Open());
         openListener.accept(branch);
         return branch;
+    }
+
+    void reopen(BranchId branch) {
+        requireUnsealed();
+        branches.put(branch, new Open());
+        openListener.accept(branch);
+    }
+
+    private void requireUnsealed() {
+        if (sealed) {
+            throw new IllegalStateException(
+                    "the transaction has already ended in this service, so no more work can join it");
+        }
     }
 
     private IllegalStateException exceeded(AbortCause limit) {

@@ -247,7 +247,27 @@ public final class LocalBranches {
                         branch,
                         work.rollbackTolerated()
                                 ? new LeftOut(self)
-                                : new Missing(work, AbortCode.ROLLED_BACK, work.describe() + " failed", true));
+                                : new Missing(work, AbortCode.ROLLED_BACK, work.definition() + " failed", true));
+            }
+        }
+    }
+
+    /** Opens a branch again after {@link #recordFailure}, for another attempt at its work. */
+    public void reopen(BranchId branch) {
+        synchronized (registry) {
+            lifecycle.reopen(branch);
+        }
+    }
+
+    /**
+     * Lets the transaction commit without a branch that has failed, unless it was reopened. A step is cancelled because it has no
+     * vote. Any other branch is listed as read-only: its inquiry then returns abort, and is not taken for a lost write.
+     */
+    public void markReplaced(BranchId branch) {
+        synchronized (registry) {
+            RegisteredBranch state = branches.get(branch);
+            if (!lifecycle.isSealed() && (state instanceof Missing || state instanceof LeftOut)) {
+                branches.put(branch, StepIds.isStep(branch) ? new LeftOut(self) : new Voted(self, Vote.READ_ONLY));
             }
         }
     }

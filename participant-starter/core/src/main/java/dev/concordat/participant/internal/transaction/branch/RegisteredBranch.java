@@ -44,6 +44,9 @@ sealed interface RegisteredBranch {
      * @param mayBePrepared whether it may have been prepared nevertheless, so that it must receive an abort
      */
     record Missing(LocalWork work, AbortCode reason, String cause, boolean mayBePrepared) implements RegisteredBranch {
+
+        private static final String OTHER_TRY = ", or any external try after an external one";
+
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
             return mayBePrepared ? Optional.of(self) : Optional.empty();
@@ -59,7 +62,8 @@ sealed interface RegisteredBranch {
             String message = cause + (note == null ? "" : " (" + note + ")");
             return reason == AbortCode.ROLLED_BACK
                     ? "no exception that causes an abort was propagated, and no later attempt"
-                            + " succeeded (only a retry library's counts). Let the exception propagate (a checked one needs"
+                            + " succeeded (only a retry library's counts" + (mayBePrepared ? OTHER_TRY : "")
+                            + "). Let the exception propagate (a checked one needs"
                             + " rollbackFor), or give up atomicity for it with @ToleratesRollback: "
                             + message
                     : message;

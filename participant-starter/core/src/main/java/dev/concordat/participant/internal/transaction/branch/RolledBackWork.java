@@ -75,10 +75,12 @@ final class RolledBackWork {
     }
 
     private AbortCause cause(String subject, Missing missing) {
-        String outcome = missing.reason() == AbortCode.ROLLED_BACK ? " was rolled back" : " could not be prepared";
+        String outcome = missing.reason() == AbortCode.ROLLED_BACK
+                ? missing.cause()
+                : missing.work().describe() + " could not be prepared";
         return new AbortCause(
                 missing.reason(),
                 subject + ": " + describe(missing),
-                missing.work().describe() + outcome + ", and the code continued without its work");
+                outcome + ", and the code continued without its work");
     }
 }

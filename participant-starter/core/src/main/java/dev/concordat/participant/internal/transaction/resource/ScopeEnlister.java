@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.resource;
 
+import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.ResourceTag;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
@@ -60,6 +61,17 @@ public final class ScopeEnlister implements Enlister {
         BranchId branch = open(scope, resource.name(), operation);
         return Optional.of(
                 new ScopeEnlistment(scope, branch, LocalWorkResolver.of(operation), StoredKeys.appliesTo(resource)));
+    }
+
+    /** Continues a branch whose work has failed and may have left something behind, for another attempt at that work. */
+    public static Enlistment reopen(
+            BranchScope scope, BranchId branch, ParticipantResource resource, String operation) {
+        if (scope.timeLeft().isZero()) {
+            throw Guards.refuse(scope.transaction(), "it has timed out");
+        }
+        LocalWork work = LocalWorkResolver.of(operation);
+        scope.branches().local().reopen(branch);
+        return new ScopeEnlistment(scope, branch, work, StoredKeys.appliesTo(resource));
     }
 
     private static BranchId open(BranchScope scope, String resource, String operation) {
