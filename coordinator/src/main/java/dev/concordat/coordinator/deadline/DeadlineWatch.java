@@ -6,13 +6,18 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.TransactionId;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Proposes the abort of overdue transactions, and advances log time on an idle cluster or when a timed lock is due to end. The entry's timestamp
@@ -22,6 +27,8 @@ final class DeadlineWatch implements AppliedListener {
 
     /** Maximum number of aborts proposed per check, the most overdue first. The rest follow in later checks. */
     static final int MAX_ABORTS_PER_CHECK = 256;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadlineWatch.class);
 
     private final Proposer proposer;
     private final InstantSource clock;
@@ -74,7 +81,7 @@ final class DeadlineWatch implements AppliedListener {
                 .forEach(this::expire);
         boolean idle = nanos.getAsLong() - lastApplied >= settings.idle().toNanos();
         if ((idle || latest.locks().isDue(now)) && advancing.compareAndSet(false, true)) {
-            propose(new Command.AdvanceTime(), () -> advancing.set(false));
+            propose(new Command.AdvanceTime(), reply -> advancing.set(false));
         }
     }
 
@@ -84,18 +91,26 @@ final class DeadlineWatch implements AppliedListener {
     }
 
     private void expire(TransactionId id) {
-        propose(new Command.AbortIfExpired(id), () -> inFlight.remove(id));
+        propose(new Command.AbortIfExpired(id), reply -> {
+            inFlight.remove(id);
+            if (reply instanceof Reply.Accepted aborted && aborted.transaction().isSaga()) {
+                LOG.atInfo()
+                        .addKeyValue("transaction", id)
+                        .addKeyValue("name", aborted.transaction().header().name())
+                        .log("A saga has expired, so its steps are cancelled");
+            }
+        });
     }
 
     /**
      * Runs {@code onCompletion} even if the submission throws, or the command would stay marked as in flight and never be
      * proposed again.
      */
-    private void propose(Command command, Runnable onCompletion) {
+    private void propose(Command command, Consumer<@Nullable Reply> onCompletion) {
         try {
-            var unused = proposer.submit(command).whenComplete((reply, failure) -> onCompletion.run());
+            var unused = proposer.submit(command).whenComplete((reply, failure) -> onCompletion.accept(reply));
         } catch (RuntimeException | Error notSubmitted) {
-            onCompletion.run();
+            onCompletion.accept(null);
             throw notSubmitted;
         }
     }

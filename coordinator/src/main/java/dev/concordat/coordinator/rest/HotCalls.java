@@ -94,6 +94,6 @@ class HotCalls {
                 "/v1/outcomes",
                 Role.PARTICIPANT,
                 OutcomesRequest.class,
-                (id, body, http) -> outcomes.outcomes(body, http));
+                (id, body, http) -> outcomes.outcomes(body, false, http));
     }
 }

@@ -9,6 +9,7 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
+import dev.concordat.protocol.CancelCause;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.OutcomesRequest;
@@ -24,8 +25,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Serves participants' inquiries about the outcomes of in-doubt branches. */
@@ -49,9 +52,12 @@ final class OutcomeController {
             operationId = "outcomes",
             summary = "Query the outcomes of prepared branches",
             description = "Returns commit, abort or pending, in request order. expired: true durably aborts an"
-                    + " unknown transaction.")
+                    + " unknown transaction. With causes=true, an abort also states why the branch is cancelled.")
     @ApiResponse(responseCode = "200", description = "an outcome for each inquiry")
-    OutcomesResponse outcomes(@RequestBody OutcomesRequest request, HttpServletRequest http) {
+    OutcomesResponse outcomes(
+            @RequestBody OutcomesRequest request,
+            @RequestParam(name = CancelCause.PARAMETER, defaultValue = "false") boolean causes,
+            HttpServletRequest http) {
         List<BranchInquiry> inquiries = request.inquiries().stream()
                 .map(inquiry -> inquiry(inquiry, http))
                 .toList();
@@ -67,7 +73,8 @@ final class OutcomeController {
                     current.branch().value(),
                     outcomes.get(i).wireName(),
                     forgotten ? cluster.value() : null,
-                    isResolved(current) ? Boolean.TRUE : null));
+                    isResolved(current) ? Boolean.TRUE : null,
+                    causes && outcomes.get(i) == Outcome.ABORT ? causeOf(current) : null));
         }
         return new OutcomesResponse(results);
     }
@@ -97,6 +104,11 @@ final class OutcomeController {
         return branch != null
                 && branch.resolution() != null
                 && (inquiry.participant() == null || branch.participant().equals(inquiry.participant()));
+    }
+
+    private @Nullable CancelCause causeOf(BranchInquiry inquiry) {
+        GlobalTransaction transaction = coordinator.applied().table().find(inquiry.transaction());
+        return transaction == null ? null : CancelCauses.of(transaction, inquiry.branch(), inquiry.participant());
     }
 
     private BranchInquiry inquiry(Inquiry inquiry, HttpServletRequest http) {

@@ -2,7 +2,7 @@ package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
 
-/** Thrown when a saga cannot be resumed. The method has not run. */
+/** Thrown when a saga cannot be resumed, aborted or looked up. Nothing has run or changed. */
 public class SagaNotSuspendedException extends GlobalTransactionException {
 
     private static final long serialVersionUID = 1L;

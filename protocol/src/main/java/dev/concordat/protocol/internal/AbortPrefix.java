@@ -27,6 +27,9 @@ public record AbortPrefix(String code) {
     /** The votes do not match the receipts. An initiator reports this code as the abort's reason. */
     public static final AbortPrefix LOST_CALL = new AbortPrefix("lost-call");
 
+    /** A service has aborted a saga by its id. Precedes the application's reason. */
+    public static final AbortPrefix REJECTED = new AbortPrefix("rejected");
+
     /** The initiator's heartbeats have stopped. */
     public static final AbortPrefix INITIATOR_SILENT = new AbortPrefix("initiator-silent");
 

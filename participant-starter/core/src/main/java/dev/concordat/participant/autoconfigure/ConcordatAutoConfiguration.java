@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.SagaOperations;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.coordinator.cluster.ClientFactory;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
@@ -11,6 +12,7 @@ import dev.concordat.participant.internal.feature.lock.LockFeature;
 import dev.concordat.participant.internal.feature.monitoring.Heartbeats;
 import dev.concordat.participant.internal.feature.monitoring.RunningTransactions;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
+import dev.concordat.participant.internal.feature.saga.CoordinatedSagaOperations;
 import dev.concordat.participant.internal.feature.saga.Sagas;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotReader;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
@@ -133,6 +135,12 @@ class ConcordatAutoConfiguration {
                 onePhase,
                 running,
                 heartbeats);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    SagaOperations concordatSagaOperations(Clusters clusters) {
+        return new CoordinatedSagaOperations(clusters);
     }
 
     @Bean

@@ -5,7 +5,7 @@ import dev.concordat.participant.internal.adapter.hibernate.HibernateTenant;
 import dev.concordat.participant.internal.adapter.micrometer.TccMeters;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
-import dev.concordat.participant.internal.feature.tcc.ResolvedBranches;
+import dev.concordat.participant.internal.feature.tcc.BranchQueries;
 import dev.concordat.participant.internal.feature.tcc.TccMethods;
 import dev.concordat.participant.internal.feature.tcc.TccPostProcessor;
 import dev.concordat.participant.internal.feature.tcc.TccRuntime;
@@ -100,7 +100,7 @@ class TccConfiguration {
                         verifier::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
                 new PlaceholderBranches(clusters, context.getBean(ResourceRouter.class), identity.participant()),
-                new ResolvedBranches(clusters, identity.participant()),
+                new BranchQueries(clusters, identity.participant()),
                 properties.phaseTwo().poolSize(),
                 context.getBean(FenceProperties.class).retention().orElse(null),
                 context.getBean(PurgeProperties.class).participants(identity.participant()));

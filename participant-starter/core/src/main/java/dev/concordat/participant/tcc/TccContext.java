@@ -1,6 +1,8 @@
 package dev.concordat.participant.tcc;
 
+import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.transaction.context.CancelReasons;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
 
 /**
@@ -26,5 +28,18 @@ public record TccContext(BranchKey branch) {
     /** Returns {@code transaction:branch}, which is the same for the try and every attempt to confirm or cancel it. */
     public String idempotencyKey() {
         return branch.transaction() + ":" + branch.branch();
+    }
+
+    /**
+     * Returns why the running cancel handler was called. It may query the coordinators. If they do not respond, it throws, and the
+     * handler is retried.
+     *
+     * @throws IllegalStateException if this branch's cancel handler is not running on this thread
+     */
+    public CancelReason cancelReason() {
+        return CancelReasons.find(branch)
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "Only the cancel method of a @TccBranch has a cancel reason. Read it in that method, on its thread"));
     }
 }

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.Receipts;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -148,10 +149,13 @@ final class ScriptedTransaction implements CallerTransaction {
             String reason = transactions
                     .commit(id, new CommitRequest(null, null, requests(), null), receipts.totals(heldBranches()))
                     .reason();
-            transactions.cause(id).ifPresent(text -> {
-                String mismatch = AbortPrefix.LOST_CALL.parse(text).orElse(text);
-                throw new GlobalTransactionAbortedException(id, AbortPrefix.LOST_CALL.code(), mismatch, null);
-            });
+            transactions
+                    .cause(id)
+                    .filter(text -> AbortReason.VOTE_REFUSED.wireName().equals(reason))
+                    .ifPresent(text -> {
+                        String mismatch = AbortPrefix.LOST_CALL.parse(text).orElse(text);
+                        throw new GlobalTransactionAbortedException(id, AbortPrefix.LOST_CALL.code(), mismatch, null);
+                    });
             if (reason != null) {
                 throw new GlobalTransactionAbortedException(
                         id, reason, transactions.refusal(id).orElse("the coordinator decided to abort"), null);

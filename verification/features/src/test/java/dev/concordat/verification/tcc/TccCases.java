@@ -1,8 +1,5 @@
 package dev.concordat.verification.tcc;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.concordat.verification.probe.UnseenClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,6 +22,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
@@ -46,6 +44,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
@@ -237,7 +237,7 @@ abstract class TccCases {
             assertThatThrownBy(() -> seats.charge(item, Duration.ZERO)).hasMessageContaining("planned");
             admin.update("delete from fault");
             seats.charge(item, Duration.ofMillis(1));
-            return transaction.id();
+            return Objects.requireNonNull(transaction).id();
         });
 
         awaitEffects("capture receipt", "charge", "void null");

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The part of the wire contract that the starter relies on. Both coordinators must pass it. */
@@ -176,6 +177,64 @@ abstract class CoordinatorContract {
         assertThat(send("POST", "/v1/sagas/" + id + "/suspend", new SuspendRequest(1, "a", null))
                         .problem())
                 .isEqualTo("409 transaction-aborted requested");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'rejected: deadlock: <b>zu teuer</b> €', rejected, 'deadlock: <b>zu teuer</b> €'",
+        "rejected, rejected, ''",
+        "'deadline-passed: it timed out', expired, ''"
+    })
+    void abortedSagaGivesItsCauseToItsStepsAndInItsTimeline(String reason, String kind, String text) {
+        beginSaga(Duration.ofDays(3), "1");
+        suspend(0, null, branch("1", "prepared"));
+        var reply = async(() -> send("POST", path + "/abort", new AbortRequest(reason, null)));
+        awaitStatus("aborting");
+
+        assertThat(causeOf("1", participant)).containsExactly(kind, text);
+        assertThat(causeOf("1", "another")).containsExactly(kind, "");
+        execute("abort", "done");
+
+        assertThat(reply.join().status()).isEqualTo(200);
+        assertThat(send("POST", path + "/abort", new AbortRequest("rejected: again", null))
+                        .body()
+                        .path("timeline")
+                        .valueStream()
+                        .filter(event -> event.path("event").asString("").equals("abort-decided"))
+                        .map(event -> event.path("detail").asString("")))
+                .containsExactly("requested: " + reason);
+    }
+
+    @Test
+    void stepOfAnExpiredSagaIsCancelledAsExpired() {
+        beginSaga(Duration.ofSeconds(2), "1");
+
+        awaitStatus("aborting");
+
+        assertThat(causeOf("1", participant)).containsExactly("expired", "");
+        execute("abort", "done");
+    }
+
+    @Test
+    void stepWithoutAVoteIsCancelledAsFailedAfterACommit() {
+        beginSaga(Duration.ofDays(3), "1");
+        var reply = commitAsync();
+        awaitStatus("committing");
+
+        assertThat(causeOf("1", participant)).containsExactly("step-failed", "");
+        execute("abort", "done");
+        assertThat(reply.join().status()).isEqualTo(200);
+    }
+
+    /** Returns the kind and the text. */
+    private List<String> causeOf(String branch, String inquirer) {
+        var request = new OutcomesRequest(List.of(new Inquiry(id, branch, null, inquirer)));
+        JsonValue cause = send("POST", "/v1/outcomes?causes=true", request)
+                .body()
+                .path("outcomes")
+                .path(0)
+                .path("cause");
+        return List.of(cause.path("kind").asString(""), cause.path("text").asString(""));
     }
 
     private int suspend(int turn, @Nullable String claim, BranchRequest... votes) {

@@ -11,9 +11,11 @@ import static org.springframework.test.web.servlet.request.MockMvcRequestBuilder
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
+import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.SagaOperations;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.BranchesHeader;
@@ -25,6 +27,7 @@ import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +99,26 @@ class KitIT extends Shop.OnPostgres {
 
         await().until(() -> concordat.cancelledBranches().size() == 2);
         assertThat(orders.has("1A")).isFalse();
+    }
+
+    @Test
+    void cancelTellsARejectionFromAnExpiry(
+            @Autowired GlobalTransactionTemplate global, @Autowired Shop.Seats seats, @Autowired SagaOperations sagas) {
+        List<TransactionId> ids = Stream.of("3A", "3B")
+                .map(seat -> global.execute(GlobalTransactionOptions.DEFAULTS.withSaga(), saga -> {
+                    seats.reserve(seat);
+                    return Objects.requireNonNull(saga).suspend();
+                }))
+                .toList();
+        CancelReason rejected = new CancelReason(CancelReason.Kind.REJECTED, "too expensive");
+        CancelReason expired = new CancelReason(CancelReason.Kind.EXPIRED, null);
+
+        sagas.abort(ids.get(0), "too expensive");
+        concordat.expireSaga(ids.get(1));
+
+        await().until(() -> concordat.cancelledBranches().size() == 2);
+        assertThat(Shop.Seats.REASONS).containsEntry("3A", rejected).containsEntry("3B", expired);
+        assertThat(ids).map(id -> sagas.find(id).orElseThrow().reason()).containsExactly(rejected, expired);
     }
 
     @Test

@@ -2,12 +2,15 @@ package dev.concordat.verification.kit;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.tcc.CannotCancelException;
 import dev.concordat.participant.tcc.TccBranch;
+import dev.concordat.participant.tcc.TccContext;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -86,6 +89,8 @@ class Shop {
         /** Seats whose next cancel fails. */
         static final Set<String> OCCUPIED = ConcurrentHashMap.newKeySet();
 
+        static final Map<String, CancelReason> REASONS = new ConcurrentHashMap<>();
+
         private final JdbcClient jdbc;
 
         Seats(JdbcClient jdbc) {
@@ -100,6 +105,7 @@ class Shop {
         }
 
         public void release(String seat) {
+            REASONS.put(seat, TccContext.current().cancelReason());
             if (OCCUPIED.remove(seat)) {
                 throw new CannotCancelException("the seat is occupied");
             }

@@ -3,9 +3,11 @@ package dev.concordat.test.internal.coordinator;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.CancelCause;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
@@ -284,6 +286,26 @@ final class Transaction {
                 : Outcome.ABORT;
     }
 
+    /** Returns why a branch whose outcome is abort is cancelled. Only the branch's participant gets the text. */
+    synchronized CancelCause cancelCause(String branch, @Nullable String participant) {
+        if (reason == null) {
+            return new CancelCause(decision == null ? CancelCause.TURN_FAILED : CancelCause.STEP_FAILED, null);
+        }
+        CancelCause found = CancelCause.ofAbort(AbortPrefix.of(reason).format(cause), false);
+        Branch listed = branches.get(branch);
+        return listed != null && (participant == null || participant.equals(listed.participant()))
+                ? found
+                : found.withoutText();
+    }
+
+    /** Returns the timeline, of which only the abort is kept. */
+    private List<TimelineEvent> timeline() {
+        return reason == null || decidedAt == null
+                ? List.of()
+                : List.of(new TimelineEvent(
+                        decidedAt, "abort-decided", AbortPrefix.of(reason).format(cause)));
+    }
+
     synchronized TransactionView view() {
         return new TransactionView(
                 id.value(),
@@ -300,7 +322,7 @@ final class Transaction {
                 branches.values().stream()
                         .map(branch -> branch.view(decision, waitsFor(branch)))
                         .toList(),
-                List.of(),
+                timeline(),
                 null,
                 null,
                 kind == Kind.ORDINARY ? null : Boolean.TRUE);

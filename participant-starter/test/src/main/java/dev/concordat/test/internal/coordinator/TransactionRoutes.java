@@ -5,11 +5,14 @@ import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CancelCause;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.CommitsResponse;
 import dev.concordat.protocol.GroupedAnswer;
 import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
@@ -117,8 +120,8 @@ final class TransactionRoutes {
     }
 
     private TransactionView abort(Router.Request request) {
-        TransactionView view =
-                transactions.abort(id(request), request.body(AbortRequest.class).branches());
+        AbortRequest body = request.body(AbortRequest.class);
+        TransactionView view = transactions.abort(id(request), body.branches(), body.reason());
         if (view.reason() == null) {
             throw Problem.conflict("transaction-committed", "The transaction is committed.");
         }
@@ -128,10 +131,17 @@ final class TransactionRoutes {
 
     private OutcomesResponse outcomes(Router.Request request) {
         return new OutcomesResponse(request.body(OutcomesRequest.class).inquiries().stream()
-                .map(inquiry -> new BranchOutcome(
-                        inquiry.transaction(),
-                        inquiry.branch(),
-                        transactions.inquire(inquiry).wireName()))
+                .map(inquiry -> outcome(inquiry, "true".equals(request.parameter(CancelCause.PARAMETER))))
                 .toList());
+    }
+
+    private BranchOutcome outcome(Inquiry inquiry, boolean withCause) {
+        Outcome outcome = transactions.inquire(inquiry);
+        CancelCause cause = withCause && outcome == Outcome.ABORT
+                ? transactions
+                        .get(TransactionId.parse(inquiry.transaction()))
+                        .cancelCause(inquiry.branch(), inquiry.participant())
+                : null;
+        return new BranchOutcome(inquiry.transaction(), inquiry.branch(), outcome.wireName(), null, null, cause);
     }
 }

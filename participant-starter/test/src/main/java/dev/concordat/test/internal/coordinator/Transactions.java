@@ -11,6 +11,7 @@ import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
@@ -25,10 +26,13 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decides transactions. Unlike a real coordinator it forgets none, and responds only after trying phase two. Thread-safe. */
 public final class Transactions {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
     private static final TransactionIds IDS = new TransactionIds(InstantSource.system());
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration MAX_LIFETIME = Duration.ofHours(1);
@@ -160,11 +164,18 @@ public final class Transactions {
 
     /** Decides to abort unless the transaction is committed, and returns the transaction with either decision. */
     public TransactionView abort(TransactionId id, @Nullable List<BranchRequest> listed) {
+        return abort(id, listed, null);
+    }
+
+    TransactionView abort(TransactionId id, @Nullable List<BranchRequest> listed, @Nullable String text) {
         List<Branch> branches = branches(listed);
         Transaction transaction = getOrCreate(id);
         if (transaction.decision() == null) {
             transaction.merge(branches);
-            decide(transaction, AbortReason.REQUESTED);
+            decide(transaction, () -> {
+                Optional.ofNullable(text).map(AbortPrefix.REQUESTED::strip).ifPresent(transaction::setCause);
+                return AbortReason.REQUESTED;
+            });
         }
         return awaitPhaseTwo(transaction, ABORT_WAIT);
     }
@@ -226,11 +237,21 @@ public final class Transactions {
         gate.lock();
         try {
             if (transaction.decide(findAbort)) {
+                logIfExpired(transaction.view());
                 dispatcher.abortUncounted(transaction);
                 dispatcher.deliver(transaction, Objects.requireNonNull(transaction.decision()));
             }
         } finally {
             gate.unlock();
+        }
+    }
+
+    private static void logIfExpired(TransactionView view) {
+        if (view.saga() != null && AbortReason.DEADLINE_PASSED.wireName().equals(view.reason())) {
+            LOG.info(
+                    "A saga has expired, so its steps are cancelled, transaction={}, name={}",
+                    view.transaction(),
+                    view.name());
         }
     }
 

@@ -144,7 +144,12 @@ public final class CoordinatorClient {
 
     /** Queries the outcomes of prepared branches. Returns empty if no coordinator gave a usable response. */
     public Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, Duration budget) {
-        return outcomes.outcomes(inquiries, budget);
+        return outcomes.outcomes(inquiries, false, budget);
+    }
+
+    /** Like {@link #outcomes}, and also requests why the branch is cancelled. */
+    public Optional<OutcomesResponse> outcomeWithCause(Inquiry inquiry, Duration budget) {
+        return outcomes.outcomes(List.of(inquiry), true, budget);
     }
 
     /** Returns the base URLs of the nodes that are currently known. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.coordinator.client;
 
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
+import dev.concordat.protocol.CancelCause;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.OutcomesResponse;
@@ -25,9 +26,10 @@ final class OutcomeClient {
         this.transport = transport;
     }
 
-    Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, Duration budget) {
+    Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, boolean withCauses, Duration budget) {
+        String path = withCauses ? "/v1/outcomes?" + CancelCause.PARAMETER + "=true" : "/v1/outcomes";
         String body = json.write(new OutcomesRequest(inquiries));
-        if (!(transport.send("POST", "/v1/outcomes", body, budget) instanceof RequestResult.Responded response)
+        if (!(transport.send("POST", path, body, budget) instanceof RequestResult.Responded response)
                 || response.status() != OK) {
             return Optional.empty();
         }

@@ -5,9 +5,11 @@ import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
 import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
@@ -19,7 +21,7 @@ import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests that begin, extend, suspend, resume and read a saga. Each of them may be repeated. Thread-safe. */
+/** Sends the requests that begin, extend, suspend, resume, abort and read a saga. Each of them may be repeated. Thread-safe. */
 public final class SagaClient {
 
     /** Long enough for an election. */
@@ -55,6 +57,10 @@ public final class SagaClient {
         /** Whether the request contradicts a decision or an earlier request. */
         boolean isConflict() {
             return status == 409;
+        }
+
+        boolean isCommitted() {
+            return ProblemType.slugOf(body.path("type").asString("")).equals("transaction-committed");
         }
 
         boolean isNotFound() {
@@ -98,6 +104,10 @@ public final class SagaClient {
     /** Commits a saga whose votes are all stored, without waiting for its branches. */
     Reply commit(TransactionId saga) {
         return send("POST", PATH + saga + "/commit", json.write(new CommitRequest(null, null, null, "decision")));
+    }
+
+    Reply abort(TransactionId saga, String reason) {
+        return send("POST", PATH + saga + "/abort", json.write(new AbortRequest(reason, null)));
     }
 
     private Reply send(String method, String path, @Nullable String body) {

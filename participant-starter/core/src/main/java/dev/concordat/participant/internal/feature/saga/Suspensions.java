@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.feature.saga;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.SagaAbortedException;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
@@ -21,7 +22,6 @@ import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +40,7 @@ final class Suspensions {
     /** A callback may arrive before the request that caused it has suspended the saga. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
+    private static final String NOT_RESUMED = "the saga was not resumed: ";
     private static final long PAUSE_MILLIS = 50;
 
     private final Clusters clusters;
@@ -60,8 +61,6 @@ final class Suspensions {
      * @param hasLeftOut whether failed calls have left others
      */
     record EarlierBranches(List<String> listed, List<BranchId> held, boolean hasLeftOut) {}
-
-    private record Found(Cluster cluster, JsonValue view) {}
 
     /** Ends the turn. {@code claim} is null in the request that began the saga. */
     Optional<CommitReply> suspend(BranchScope scope, @Nullable Claim claim, List<BranchRequest> branches) {
@@ -87,7 +86,7 @@ final class Suspensions {
 
     Claim claim(TransactionId id, Duration timeout) {
         long start = System.nanoTime();
-        Found found;
+        FoundSaga found;
         do {
             found = findActive(id);
             Optional<Claim> claim = isOverdue(found) ? Optional.empty() : tryClaim(id, found, timeout);
@@ -107,11 +106,11 @@ final class Suspensions {
     }
 
     /** Running in such a saga would abort it. Only the coordinators may do that, because this machine's clock can be wrong. */
-    private static boolean isOverdue(Found found) {
+    private static boolean isOverdue(FoundSaga found) {
         return Instant.parse(found.view().path("deadline").asString("")).isBefore(Instant.now());
     }
 
-    private Optional<Claim> tryClaim(TransactionId id, Found found, Duration timeout) {
+    private Optional<Claim> tryClaim(TransactionId id, FoundSaga found, Duration timeout) {
         SagaClient coordinators = new SagaClient(found.cluster());
         SagaClient.Reply latest = coordinators.findTurn(id);
         if (!isAccepted(id, latest) || !latest.body().path("state").asString("").equals(SagaView.SUSPENDED)) {
@@ -156,7 +155,7 @@ final class Suspensions {
     }
 
     /** A resume of turn 0 never starts a turn, but like any resume it aborts a saga whose request has exceeded its timeout. */
-    private void abortIfTimedOut(TransactionId id, Found found) {
+    private void abortIfTimedOut(TransactionId id, FoundSaga found) {
         SagaClient.Reply reply = new SagaClient(found.cluster()).resume(id, request(0, Duration.ZERO));
         Optional<String> reason = reasonOf(reply.body());
         if (reason.isPresent()) {
@@ -193,43 +192,19 @@ final class Suspensions {
         return new EarlierBranches(listed, held, !others.isEmpty());
     }
 
-    private Found findActive(TransactionId id) {
-        String failure = null;
-        for (Cluster cluster : searchOrder(id)) {
-            SagaClient.Reply reply = new SagaClient(cluster).find(id);
-            if (reply.isOk() && reply.body().path("saga").asBoolean(false)) {
-                requireActive(id, reply.body());
-                return new Found(cluster, reply.body());
-            }
-            failure = reply.isOk() || reply.isNotFound() ? failure : reply.detail();
-        }
-        throw failure == null
-                ? notResumed(
-                        id,
-                        State.NOT_FOUND,
-                        "the coordinators have no saga with this id. It may have finished and been forgotten")
-                : notResumed(id, State.UNAVAILABLE, failure);
-    }
-
-    /** Begins with the likely owner, because each unreachable cluster delays the search. */
-    private List<Cluster> searchOrder(TransactionId id) {
-        Cluster likely = clusters.get(clusters.choose(id));
-        return clusters.all().stream()
-                .sorted(Comparator.comparing(cluster -> !cluster.equals(likely)))
-                .toList();
-    }
-
-    private static void requireActive(TransactionId id, JsonValue view) {
-        if (view.hasNonNull("reason")) {
-            throw new GlobalTransactionAbortedException(
-                    id, view.path("reason").asString(""), "the saga cannot be resumed", null);
-        }
-        if (view.hasNonNull("decision")) {
+    private FoundSaga findActive(TransactionId id) {
+        FoundSaga saga = FoundSaga.search(clusters, id, NOT_RESUMED)
+                .orElseThrow(() -> notResumed(id, State.NOT_FOUND, FoundSaga.NOT_FOUND));
+        saga.cancelReason().ifPresent(reason -> {
+            throw new SagaAbortedException(id, saga.view().path("reason").asString(""), reason);
+        });
+        if (saga.isDecided()) {
             throw notResumed(id, State.COMMITTED, "it has already committed");
         }
+        return saga;
     }
 
     private static SagaNotSuspendedException notResumed(TransactionId id, State state, String cause) {
-        return new SagaNotSuspendedException(id, state, "the saga was not resumed: " + cause);
+        return new SagaNotSuspendedException(id, state, NOT_RESUMED + cause);
     }
 }

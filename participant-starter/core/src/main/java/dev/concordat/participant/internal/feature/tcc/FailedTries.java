@@ -42,14 +42,13 @@ final class FailedTries implements ScopeExtension {
     }
 
     private Optional<BranchId> take(TccMethod method, StoredArguments arguments) {
-        for (FailedTry failed : tries) {
-            if (failed.method().equals(method.name())
-                    && failed.arguments().contains(arguments)
-                    && tries.remove(failed)) {
-                return Optional.of(failed.branch());
-            }
-        }
-        return Optional.empty();
+        // The stream reads a snapshot, and only one of several threads succeeds in removing a try.
+        return tries.stream()
+                .filter(failed -> failed.method().equals(method.name()))
+                .filter(failed -> failed.arguments().contains(arguments))
+                .filter(tries::remove)
+                .findFirst()
+                .map(FailedTry::branch);
     }
 
     /** Lets the transaction commit without the failed tries, because another external try has succeeded. */

@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.feature.tcc;
 
+import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.CancelReasons;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.internal.id.TransactionIds;
@@ -51,7 +54,8 @@ final class LocalTcc {
             MethodInvocation call,
             BranchKey key,
             Throwable cause) {
-        try {
+        try (BranchScope.Binding reason =
+                CancelReasons.bind(key, () -> new CancelReason(CancelReason.Kind.STEP_FAILED, null))) {
             TccDatabase.complete(manager, manager.getTransaction(TccDatabase.REQUIRES_NEW), status -> {
                 method.invoke(Objects.requireNonNull(call.getThis()), method.cancel(), key, call.getArguments(), null);
                 return true;

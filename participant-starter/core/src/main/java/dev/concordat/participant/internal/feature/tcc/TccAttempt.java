@@ -1,9 +1,13 @@
 package dev.concordat.participant.internal.feature.tcc;
 
+import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.feature.tcc.StoredArguments.ContextValue;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
+import dev.concordat.participant.internal.transaction.branch.StepIds;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.CancelReasons;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,8 @@ final class TccAttempt {
     private final RunningHandlers running;
     private final BranchKey branch;
     private final State finalState;
-    private @Nullable ResolvedBranches resolved;
+    private final @Nullable BranchQueries queries;
+    private BranchQueries.@Nullable Facts facts;
     private @Nullable String method;
     private @Nullable List<ContextValue> requiredContext;
     private boolean stalled;
@@ -35,20 +40,20 @@ final class TccAttempt {
         }
     }
 
-    /** Creates an attempt; {@code resolved} is null if an operator has requested the handler. */
+    /** Creates an attempt; {@code queries} is null if an operator has requested the handler. */
     TccAttempt(
             TccDatabase database,
             TccHandlers handlers,
             RunningHandlers running,
             BranchKey branch,
             State finalState,
-            @Nullable ResolvedBranches resolved) {
+            @Nullable BranchQueries queries) {
         this.database = database;
         this.handlers = handlers;
         this.running = running;
         this.branch = branch;
         this.finalState = finalState;
-        this.resolved = resolved;
+        this.queries = queries;
     }
 
     /** Returns the name of the method whose handler was due; null if there was none. */
@@ -103,7 +108,7 @@ final class TccAttempt {
             return state;
         }
         boolean hasHandler = finalState == State.CANCELLED || !handlers.lacksConfirm(call.name());
-        if (hasHandler && call.overdue() && isResolved()) {
+        if (hasHandler && call.overdue() && facts().resolved()) {
             LOG.info(
                     "Closing a TCC branch without its handler, because an operator has resolved it, transaction={}, branch={}",
                     branch.transaction(),
@@ -124,13 +129,31 @@ final class TccAttempt {
     }
 
     /** Queries once per attempt. An order does not show a resolution, because it may be late or come from a lock guard. */
-    private boolean isResolved() {
-        ResolvedBranches source = resolved;
-        resolved = null;
-        return source != null
-                && source.isResolved(branch)
-                        .orElseThrow(() ->
-                                new PostponedException("could not query whether an operator has resolved the branch"));
+    private BranchQueries.Facts facts() {
+        if (facts == null) {
+            facts = queries == null
+                    ? new BranchQueries.Facts(false, new CancelReason(CancelReason.Kind.OPERATOR, null))
+                    : queries.query(branch)
+                            .orElseThrow(() -> new PostponedException(
+                                    "could not query whether an operator has resolved the branch, or why it ends"));
+        }
+        return facts;
+    }
+
+    private void runHandler(TccStore.Call call) throws Throwable {
+        if (finalState == State.CONFIRMED) {
+            handlers.run(branch, call, true);
+            return;
+        }
+        try (BranchScope.Binding reason = CancelReasons.bind(branch, () -> facts().reason())) {
+            handlers.run(branch, call, false);
+        }
+        if (facts != null && facts.reason().kind() == CancelReason.Kind.EXPIRED && StepIds.isStep(branch.branch())) {
+            LOG.info(
+                    "Cancelling a step because its saga has expired, transaction={}, step={}",
+                    branch.transaction(),
+                    call.name());
+        }
     }
 
     private void handle(TccStore.Call call, TransactionStatus status) throws Throwable {
@@ -141,7 +164,7 @@ final class TccAttempt {
             Runnable resetLimit = database.store().limitLockWaits();
             try {
                 database.liftLimit();
-                handlers.run(branch, call, finalState == State.CONFIRMED);
+                runHandler(call);
                 // JPA's writes must happen within the limit too.
                 status.flush();
             } finally {

@@ -31,7 +31,7 @@ final class TccResource {
     private static final Duration BATCH_TIMEOUT = Duration.ofMillis(200);
 
     private final RunningHandlers running;
-    private final ResolvedBranches resolved;
+    private final BranchQueries queries;
     private final TccDatabase database;
     private final TccHandlers handlers;
     private final TccScan scan;
@@ -48,13 +48,9 @@ final class TccResource {
     }
 
     TccResource(
-            TccDatabase database,
-            TccHandlers handlers,
-            TccScan scan,
-            RunningHandlers running,
-            ResolvedBranches resolved) {
+            TccDatabase database, TccHandlers handlers, TccScan scan, RunningHandlers running, BranchQueries queries) {
         this.running = running;
-        this.resolved = resolved;
+        this.queries = queries;
         this.database = database;
         this.handlers = handlers;
         this.scan = scan;
@@ -101,7 +97,7 @@ final class TccResource {
                 return CommitOutcome.done();
             });
         }
-        AttemptResult attemptResult = attempt(branch, State.CONFIRMED, resolved);
+        AttemptResult attemptResult = attempt(branch, State.CONFIRMED, queries);
         if (attemptResult.error() != null) {
             return CommitOutcome.retry(attemptResult.error());
         }
@@ -114,7 +110,7 @@ final class TccResource {
     }
 
     RollbackOutcome rollback(BranchKey branch) {
-        AttemptResult attemptResult = attempt(branch, State.CANCELLED, resolved);
+        AttemptResult attemptResult = attempt(branch, State.CANCELLED, queries);
         if (attemptResult.error() != null) {
             return new RollbackOutcome(
                     attemptResult.hazard() ? AbortResult.HAZARD : AbortResult.RETRY, attemptResult.error());
@@ -138,7 +134,7 @@ final class TccResource {
         return backOff.pauseReason(branch).isPresent() || running.isStalled(branch);
     }
 
-    private AttemptResult attempt(BranchKey branch, State finalState, @Nullable ResolvedBranches check) {
+    private AttemptResult attempt(BranchKey branch, State finalState, @Nullable BranchQueries check) {
         return backOff.pauseReason(branch)
                 .or(() -> running.retryInBackground(branch, () -> attemptNow(branch, finalState, check)))
                 .or(() -> running.isStalled(branch) ? Optional.of("its handler is still running") : Optional.empty())
@@ -146,11 +142,11 @@ final class TccResource {
                 .orElseGet(() -> attemptNow(branch, finalState, check));
     }
 
-    private AttemptResult attemptNow(BranchKey branch, State finalState, @Nullable ResolvedBranches check) {
+    private AttemptResult attemptNow(BranchKey branch, State finalState, @Nullable BranchQueries check) {
         return CompletingTransaction.call(branch.transaction(), () -> runAttempt(branch, finalState, check));
     }
 
-    private AttemptResult runAttempt(BranchKey branch, State finalState, @Nullable ResolvedBranches check) {
+    private AttemptResult runAttempt(BranchKey branch, State finalState, @Nullable BranchQueries check) {
         boolean confirm = finalState == State.CONFIRMED;
         TccAttempt attempt = new TccAttempt(database, handlers, running, branch, finalState, check);
         State state;

@@ -79,7 +79,7 @@ final class TccResources {
                     handlers,
                     new TccScan(database, participant.callbacks()),
                     new RunningHandlers(participant.laneSize(), System::nanoTime),
-                    participant.resolved());
+                    participant.queries());
         });
     }
 }

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.spi.Enlister;
-import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.internal.json.Json;
 import java.time.Duration;
@@ -64,7 +63,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             TccSchema schema,
             DeferredCallbacks callbacks,
             PlaceholderBranches guards,
-            ResolvedBranches resolved,
+            BranchQueries queries,
             int laneSize,
             @Nullable Duration retention,
             List<ParticipantName> purged) {}

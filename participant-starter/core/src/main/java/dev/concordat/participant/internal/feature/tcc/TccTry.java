@@ -1,11 +1,5 @@
 package dev.concordat.participant.internal.feature.tcc;
 
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
-import dev.concordat.protocol.BranchId;
-import dev.concordat.participant.spi.Enlister;
-import dev.concordat.participant.internal.transaction.resource.ScopeEnlister;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
@@ -15,9 +9,15 @@ import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.internal.transaction.context.ScopeLocks;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
 import dev.concordat.participant.internal.transaction.guard.Guards;
+import dev.concordat.participant.internal.transaction.resource.ScopeEnlister;
+import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.protocol.BranchId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
@@ -123,7 +123,9 @@ final class TccTry {
             guardIfLocked(enlistment);
             PersistenceContexts contexts = PersistenceContexts.suspend(call.getArguments());
             try {
-                result = method.external() ? runExternal(enlistment, arguments, contexts) : runLocal(enlistment, arguments, contexts);
+                result = method.external()
+                        ? runExternal(enlistment, arguments, contexts)
+                        : runLocal(enlistment, arguments, contexts);
             } finally {
                 contexts.resume();
             }
@@ -142,7 +144,8 @@ final class TccTry {
         return result;
     }
 
-    private @Nullable Object runLocal(Enlistment enlistment, StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
+    private @Nullable Object runLocal(Enlistment enlistment, StoredArguments arguments, PersistenceContexts contexts)
+            throws Throwable {
         return database.<@Nullable Object, Throwable>inTryTransaction(definition(enlistment), status -> {
             insert(enlistment, State.TRIED, arguments);
             Object result = proceed(enlistment, status, arguments, contexts);
@@ -154,7 +157,8 @@ final class TccTry {
     }
 
     /** The record's lock is held during the call, so that a cancel cannot run before the effect that it undoes. */
-    private @Nullable Object runExternal(Enlistment enlistment, StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
+    private @Nullable Object runExternal(Enlistment enlistment, StoredArguments arguments, PersistenceContexts contexts)
+            throws Throwable {
         // The record has the arguments of the first attempt, which may have changed them.
         String repeated = trying ? TccValues.format(method, arguments) : null;
         if (!trying) {
@@ -192,7 +196,8 @@ final class TccTry {
         }
     }
 
-    private @Nullable Object proceed(Enlistment enlistment, TransactionStatus status, StoredArguments before, PersistenceContexts contexts)
+    private @Nullable Object proceed(
+            Enlistment enlistment, TransactionStatus status, StoredArguments before, PersistenceContexts contexts)
             throws Throwable {
         Object result = TccCalls.run(enlistment.branch(), call::proceed);
         boolean mutable = Arrays.stream(call.getArguments()).anyMatch(TccTry::isMutable);

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.transaction.resource;
 
-import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.branch.ResourceTag;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
