@@ -827,8 +827,16 @@ paths:
       - Participants
       summary: Query the outcomes of prepared branches
       description: "Returns commit, abort or pending, in request order. expired: true\
-        \ durably aborts an unknown transaction. Roles: participant, operator."
+        \ durably aborts an unknown transaction. With causes=true, an abort also states\
+        \ why the branch is cancelled. Roles: participant, operator."
       operationId: outcomes
+      parameters:
+      - name: causes
+        in: query
+        required: false
+        schema:
+          type: boolean
+          default: false
       requestBody:
         content:
           application/json:
@@ -1894,6 +1902,8 @@ components:
           type: string
         resolved:
           type: boolean
+        cause:
+          $ref: "#/components/schemas/CancelCause"
       required:
       - branch
       - outcome
@@ -2020,6 +2030,17 @@ components:
       - call
       - participant
       - ticket
+    CancelCause:
+      type: object
+      examples:
+      - kind: kind
+      properties:
+        kind:
+          type: string
+        text:
+          type: string
+      required:
+      - kind
     CircuitState:
       type: string
       enum:

@@ -8,6 +8,7 @@ import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CancelCause;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.Decision;
@@ -47,6 +48,16 @@ record WireEnum(String name, List<String> values, List<String> fields) {
                     names(TransactionEvent.Kind.values(), TransactionEvent.Kind::wireName),
                     "TimelineEvent.event"),
             of("Outcome", names(Outcome.values()), "BranchOutcome.outcome"),
+            of(
+                    "CancelKind",
+                    List.of(
+                            CancelCause.REJECTED,
+                            CancelCause.EXPIRED,
+                            CancelCause.OPERATOR,
+                            CancelCause.FAILED,
+                            CancelCause.TURN_FAILED,
+                            CancelCause.STEP_FAILED),
+                    "CancelCause.kind"),
             of(
                     "VerifiedOutcome",
                     names(VerifiedOutcome.values(), VerifiedOutcome::wireName),

@@ -47,14 +47,19 @@ class AbortedSagaIT {
     private static final List<String> AUTHORIZATIONS = new CopyOnWriteArrayList<>();
 
     @AutoClose
-    private static final ConfigurableApplicationContext SERVICE = Applications.start(
-            Applications.settings("aborted-sagas", SharedServers.shared().createDatabase("aborted_sagas")),
-            Steps.class);
+    private static final ConfigurableApplicationContext SERVICE = start();
 
     private final String trip = UUID.randomUUID().toString();
     private final Steps steps = SERVICE.getBean(Steps.class);
     private final SagaOperations sagas = SERVICE.getBean(SagaOperations.class);
     private final GlobalTransactionTemplate global = SERVICE.getBean(GlobalTransactionTemplate.class);
+
+    private static ConfigurableApplicationContext start() {
+        Map<String, String> settings =
+                Applications.settings("aborted-sagas", SharedServers.shared().createDatabase("aborted_sagas"));
+        settings.put("logging.level.dev.concordat.participant.internal.feature.tcc", "info");
+        return Applications.start(settings, Steps.class);
+    }
 
     @EnableResilientMethods
     static class Steps {

@@ -41,14 +41,13 @@ final class FailedTries implements ScopeExtension {
                 .flatMap(failed -> arguments.get().flatMap(values -> failed.take(method, values)));
     }
 
-    private Optional<BranchId> take(TccMethod method, StoredArguments arguments) {
-        // The stream reads a snapshot, and only one of several threads succeeds in removing a try.
-        return tries.stream()
+    private synchronized Optional<BranchId> take(TccMethod method, StoredArguments arguments) {
+        Optional<FailedTry> repeated = tries.stream()
                 .filter(failed -> failed.method().equals(method.name()))
                 .filter(failed -> failed.arguments().contains(arguments))
-                .filter(tries::remove)
-                .findFirst()
-                .map(FailedTry::branch);
+                .findFirst();
+        repeated.ifPresent(tries::remove);
+        return repeated.map(FailedTry::branch);
     }
 
     /** Lets the transaction commit without the failed tries, because another external try has succeeded. */
