@@ -2033,14 +2033,25 @@ components:
     CancelCause:
       type: object
       examples:
-      - kind: kind
+      - kind: rejected
       properties:
         kind:
-          type: string
+          $ref: "#/components/schemas/CancelKind"
         text:
           type: string
       required:
       - kind
+    CancelKind:
+      type: string
+      enum:
+      - rejected
+      - expired
+      - operator
+      - failed
+      - turn-failed
+      - step-failed
+      examples:
+      - rejected
     CircuitState:
       type: string
       enum:

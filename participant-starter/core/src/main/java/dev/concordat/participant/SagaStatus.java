@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.protocol.TransactionId;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

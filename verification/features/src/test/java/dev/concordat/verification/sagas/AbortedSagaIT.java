@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.CancelReason;
-import dev.concordat.participant.CancelReason.Kind;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
@@ -14,6 +12,8 @@ import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaOperations;
 import dev.concordat.participant.SagaStatus;
 import dev.concordat.participant.SagaStatus.State;
+import dev.concordat.participant.branch.CancelReason;
+import dev.concordat.participant.branch.CancelReason.Kind;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.participant.tcc.TccContext;
 import dev.concordat.protocol.TransactionId;

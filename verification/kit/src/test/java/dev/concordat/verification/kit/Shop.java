@@ -2,8 +2,8 @@ package dev.concordat.verification.kit;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.tcc.CannotCancelException;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.participant.tcc.TccContext;

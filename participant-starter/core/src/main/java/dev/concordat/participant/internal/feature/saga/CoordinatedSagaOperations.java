@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.feature.saga;
 
-import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaOperations;
 import dev.concordat.participant.SagaStatus;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TransactionId;

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.feature.saga;
 
-import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
+import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.transaction.context.CancelReasons;

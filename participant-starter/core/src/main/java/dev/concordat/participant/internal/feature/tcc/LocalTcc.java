@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.feature.tcc;
 
-import dev.concordat.participant.CancelReason;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CancelReasons;
 import dev.concordat.participant.internal.transaction.context.TccCalls;

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.transaction.context;
 
-import dev.concordat.participant.CancelReason;
-import dev.concordat.participant.CancelReason.Kind;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.CancelReason;
+import dev.concordat.participant.branch.CancelReason.Kind;
 import dev.concordat.protocol.CancelCause;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,6 +1,5 @@
-package dev.concordat.participant;
+package dev.concordat.participant.branch;
 
-import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * @param kind what has happened
  * @param text the reason of a rejection or of an operator, or a description of a failure. It is plain text, which a page must escape
  */
-public record CancelReason(Kind kind, @Nullable String text) implements Serializable {
+public record CancelReason(Kind kind, @Nullable String text) {
 
     /** What has happened. */
     public enum Kind {
-        /** {@link SagaOperations#abort} was called. */
+        /** {@code SagaOperations.abort} was called. */
         REJECTED,
         /** The timeout has passed. */
         EXPIRED,
