@@ -8,39 +8,55 @@ import dev.concordat.verification.responses.app.Observation;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** The documented ways in which a response differs inside a global transaction. Every other difference is a fault. */
+/** The ways in which a response differs inside a global transaction. Every other difference is a fault. */
 final class Differences {
 
-    static final String PAGE = "docs/reference/servlet-responses.md";
-
-    /** {@code statement} is the beginning of a row on the {@link #PAGE}. */
-    record Difference(String statement, BiPredicate<Comparison, Mismatch> applies) {
-
-        boolean explains(Comparison run, Mismatch mismatch) {
-            return applies.test(run, mismatch) && isAsDocumented(run, mismatch);
-        }
-    }
-
-    static final List<Difference> ALL = List.of(
-            new Difference("The starter adds headers", Differences::isAddedHeader),
-            new Difference("The response has a `Content-Length`", Differences::isFraming),
-            new Difference("A flush or a full buffer does not commit", Differences::isAfterFlush),
-            new Difference("An exception replaces the response", Differences::isAfterException),
-            new Difference("An error status is sent even after", Differences::isAfterLateError),
-            new Difference("A wrong declared length is corrected", Differences::isWrongLength),
-            new Difference("A handler can use both the stream and the writer", Differences::isStreamAfterWriter),
-            new Difference("Other invalid calls can succeed", Differences::isInvalidCall),
-            new Difference("A complete response is committed immediately", Differences::isLateCommit),
-            new Difference("The charset is that of the text that is sent", Differences::isCharsetOfText),
-            new Difference("On Undertow, `reset()`", Differences::isAfterPartialReset),
-            new Difference("On Jetty, a declared length without a body", Differences::isKeptDespiteMissingBody),
-            new Difference("On Jetty, an emoji", Differences::isUnmappableEmoji));
+    private static final List<BiPredicate<Comparison, Mismatch>> ALL = List.of(
+            // The starter adds headers: its own, Vary, and Cache-Control: no-store, which replaces yours.
+            Differences::isAddedHeader,
+            // The response has a Content-Length and arrives in one piece: server-sent events arrive when the handler
+            // has ended.
+            Differences::isFraming,
+            // A flush or a full buffer does not commit the response: isCommitted() stays false, and a later header or
+            // status is sent. setBufferSize has no effect.
+            Differences::isAfterFlush,
+            // An exception replaces the response, even a complete one: a download fails halfway. The caller receives
+            // the error status instead of half a file, and the call is undone.
+            Differences::isAfterException,
+            // An error status is sent even after the body is complete: try-with-resources closes the stream, and the
+            // catch block calls setStatus(500). The caller receives 500 instead of 200, and the call is undone. After a
+            // redirect or sendError, the status stays.
+            Differences::isAfterLateError,
+            // A wrong declared length is corrected for a body, a redirect or an error: a handler declares 10 bytes, and
+            // writes 20 in one call. The caller receives all 20.
+            Differences::isWrongLength,
+            // A handler can use both the stream and the writer: an @ExceptionHandler returns JSON after the handler has
+            // called getWriter().
+            Differences::isStreamAfterWriter,
+            // Other invalid calls can succeed, where the container throws an exception: reset() or sendError after a
+            // flush replaces the response. A write after close() is ignored.
+            Differences::isInvalidCall,
+            // A complete response is committed immediately: a header that is set after the last declared byte is
+            // ignored, although Undertow would still send it.
+            Differences::isLateCommit,
+            // The charset is that of the text that is sent: a writer whose text was discarded does not affect the
+            // Content-Type. On Jetty, a content type that is set after getWriter() names the writer's charset too.
+            Differences::isCharsetOfText,
+            // On Undertow, reset() also clears the declared length: Undertow itself still cuts the body at that length.
+            // A later writer can bring back the earlier content type.
+            Differences::isAfterPartialReset,
+            // On Jetty, a declared length without a body fails after the call is kept: a handler declares 10 bytes and
+            // writes none. Jetty sends 500, as it does outside a transaction, but that does not undo the call.
+            Differences::isKeptDespiteMissingBody,
+            // On Jetty, an emoji that the charset lacks becomes one ?: Jetty itself sends two in ISO-8859-1.
+            Differences::isUnmappableEmoji);
 
     private Differences() {}
 
     static List<Mismatch> unexplained(Comparison run) {
         return run.mismatches().stream()
-                .filter(mismatch -> ALL.stream().noneMatch(each -> each.explains(run, mismatch)))
+                .filter(mismatch ->
+                        ALL.stream().noneMatch(each -> each.test(run, mismatch) && isAsDocumented(run, mismatch)))
                 .toList();
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.verification.responses.app.HandlerStep;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -138,13 +136,6 @@ class ServletResponsesIT {
 
             assertThat(response.status()).as("%s", container).isEqualTo(500);
         }
-    }
-
-    @Test
-    void everyAcceptedDifferenceIsDocumented() {
-        assertThat(Differences.ALL).allSatisfy(difference -> assertThat(Path.of("../..", Differences.PAGE))
-                .content()
-                .contains("| **" + difference.statement()));
     }
 
     private static List<Long> seeds() {

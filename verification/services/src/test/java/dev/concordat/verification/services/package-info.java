@@ -43,8 +43,8 @@
  * </ul>
  *
  * <p>Different requests have no common order of events or messages. The monolith's cache is cleared after a rollback, because
- * the services must not serve aborted values. {@code Exemption} lists the code that the generator avoids, each with its line
- * in the manual. Scripts have no caught failures, tasks, locks, suspended transactions or shared databases; the guide lists
+ * the services must not serve aborted values. {@code Exemption} lists the code that the generator avoids, each with its
+ * reason. Scripts have no caught failures, tasks, locks, suspended transactions or shared databases; the guide lists
  * how those differ.
  *
  * <p>{@code MonolithControlIT} shows that each kind of difference is found without a global transaction. CI runs 25 scripts on

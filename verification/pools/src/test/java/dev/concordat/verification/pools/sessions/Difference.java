@@ -3,42 +3,44 @@ package dev.concordat.verification.pools.sessions;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The differences and refusals that programs avoid. Each quotes the line of the manual that states it. */
+/** The differences and refusals that programs avoid. */
 enum Difference {
-    SETTING_STAYS_WITH_CONNECTION("using/multi-tenancy.md", "later connections may or may not have the value"),
-    SETTING_ENDS_WITH_CALL("using/multi-tenancy.md", "applies to the later connections of that call"),
-    SETTING_STAYS_IN_BRANCH(
-            "concepts/differences.md", "A variable that a local transaction sets stays in its branch's session"),
-    LOCAL_SETTING_OUTLIVES_TRANSACTION("concepts/differences.md", "`SET LOCAL` outlasts its local transaction"),
-    ROLLBACK_KEEPS_SET_UP(
-            "concepts/differences.md", "On PostgreSQL, a rollback does not undo the set-up of a connection"),
-    USE_AFTER_SET_CATALOG("using/multi-tenancy.md", "`setCatalog` and `USE` on the same pool, with MySQL Connector/J"),
-    STATEMENT_AFTER_SET_CATALOG(
-            "using/multi-tenancy.md", "a prepared statement is reused after `setCatalog`, with MySQL Connector/J"),
-    GAP_LOCK_OF_ANOTHER_TENANT(
-            "using/multi-tenancy.md", "On MySQL, an insert that is rolled back leaves such a gap locked"),
-    READ_ONLY_ON_MYSQL("concepts/differences.md", "MySQL and MariaDB do not enforce `readOnly` on a later call"),
-    READ_ONLY_WRITE_IN_AUTO_COMMIT(
-            "concepts/differences.md", "a write after `setReadOnly(true)`, outside a local transaction"),
-    FAILED_STATEMENT_OUTSIDE_TRANSACTION(
-            "concepts/differences.md", "you catch the failure of a statement outside a local transaction"),
-    COMMIT_AFTER_FAILED_STATEMENT(
-            "concepts/differences.md", "a local transaction commits after one of its statements has failed"),
-    STATEMENT_OUTLIVES_TRANSACTION(
-            "concepts/differences.md", "a statement that was created in a local transaction runs after that has ended"),
-    ISOLATION_GETTER("using/transactions.md", "`getTransactionIsolation()` can return `READ COMMITTED`"),
-    STRONGER_ISOLATION("concepts/differences.md", "work asks for a stronger isolation level than earlier work"),
-    ISOLATION_OF_FIRST_WORK("using/transactions.md", "The first work in a database sets the isolation level"),
-    SCHEMA_CHANGE_IN_TRANSACTION("using/transactions.md", "later work that does not choose its own is rejected"),
-    CLOSE_WITHOUT_COMMIT("using/transactions.md", "A write or lock that is closed without a commit aborts");
-
-    final String page;
-    final String line;
-
-    Difference(String page, String line) {
-        this.page = page;
-        this.line = line;
-    }
+    /** A setting that is not reset stays in one pooled session, which later connections may or may not get. */
+    SETTING_STAYS_WITH_CONNECTION,
+    /** A setting applies to the later connections of its call, and not to those of the next call. */
+    SETTING_ENDS_WITH_CALL,
+    /** A variable that a local transaction sets stays in its branch's session, which a later reset does not reach. */
+    SETTING_STAYS_IN_BRANCH,
+    /** {@code SET LOCAL} outlasts its local transaction, because the branch stays open. */
+    LOCAL_SETTING_OUTLIVES_TRANSACTION,
+    /** On PostgreSQL, a connection's set-up precedes the savepoint, so a rollback does not undo it. */
+    ROLLBACK_KEEPS_SET_UP,
+    /** Connector/J remembers the database of {@code setCatalog}, and switches back to it after {@code USE}. */
+    USE_AFTER_SET_CATALOG,
+    /** Connector/J runs a statement in the database in which it was prepared, so its reuse is refused. */
+    STATEMENT_AFTER_SET_CATALOG,
+    /** On MySQL, an insert that is rolled back leaves its gap locked, which blocks another tenant's branch. */
+    GAP_LOCK_OF_ANOTHER_TENANT,
+    /** MySQL and MariaDB cannot make an open transaction read-only, so a later call's writes participate. */
+    READ_ONLY_ON_MYSQL,
+    /** A write after {@code setReadOnly(true)} in auto-commit mode is rejected, although drivers may ignore that mode. */
+    READ_ONLY_WRITE_IN_AUTO_COMMIT,
+    /** On PostgreSQL, a failed statement without a local transaction has no savepoint, and aborts the branch. */
+    FAILED_STATEMENT_OUTSIDE_TRANSACTION,
+    /** On PostgreSQL, a commit after a failed statement throws, where the driver would roll back silently. */
+    COMMIT_AFTER_FAILED_STATEMENT,
+    /** A statement belongs to the branch's session, so it is rejected after its local transaction has ended. */
+    STATEMENT_OUTLIVES_TRANSACTION,
+    /** On MySQL, {@code getTransactionIsolation()} can return the {@code READ COMMITTED} of an earlier read. */
+    ISOLATION_GETTER,
+    /** An open branch cannot change its isolation level, so a stronger one is refused. */
+    STRONGER_ISOLATION,
+    /** The first work in a database sets the isolation level, which later work then reads. */
+    ISOLATION_OF_FIRST_WORK,
+    /** The schema selects the branch, so it cannot change within a local transaction. */
+    SCHEMA_CHANGE_IN_TRANSACTION,
+    /** A write or lock that is closed without a commit cannot be undone alone, so it aborts the transaction. */
+    CLOSE_WITHOUT_COMMIT;
 
     /** Whether the step would meet this difference. */
     boolean applies(Step step, Setup setup, ConnectionModel connection, Leftovers leftovers) {

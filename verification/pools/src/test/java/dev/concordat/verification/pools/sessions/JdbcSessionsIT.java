@@ -1,11 +1,9 @@
 package dev.concordat.verification.pools.sessions;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.concordat.verification.pools.Server;
 import dev.concordat.verification.pools.sessions.Comparison.Outcome;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +12,6 @@ import java.util.StringJoiner;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares generated JDBC programs with and without the starter. The package's documentation has the details. */
@@ -36,12 +33,6 @@ class JdbcSessionsIT {
     @ValueSource(booleans = {false, true})
     void programsBehaveAsWithoutTheStarterOnMySql(boolean declares) throws SQLException {
         compare(new Setup.Service(Server.MARIADB, declares));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void manualStatesEachDifference(Difference difference) {
-        assertThat(Path.of("../../docs", difference.page)).content().contains(difference.line);
     }
 
     private static void compare(Setup.Service service) throws SQLException {

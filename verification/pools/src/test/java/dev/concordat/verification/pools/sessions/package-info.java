@@ -13,7 +13,7 @@
  * </ul>
  *
  * <p>The reference cannot undo its commits, so it skips a call that fails, and expects no rows after an abort. {@code Difference}
- * lists what programs avoid, each with its line in the manual. Programs use one connection at a time, on HikariCP with auto-commit
+ * lists what programs avoid, each with its reason. Programs use one connection at a time, on HikariCP with auto-commit
  * on, and have no roles, locks, calls back or early prepare. {@code Caller} replaces HTTP and the coordinator.
  *
  * <p>There are four services: PostgreSQL and MariaDB, with and without a declared

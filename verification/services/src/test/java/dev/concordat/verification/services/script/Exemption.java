@@ -5,26 +5,26 @@ import dev.concordat.verification.services.script.Operation.Boundary;
 import dev.concordat.verification.services.script.Operation.Single;
 import java.util.Set;
 
-/** Code that the generator avoids. Each is a difference from a monolith, and quotes the line of the manual that states it. */
+/** Code that the generator avoids, because it behaves differently in a monolith. */
 enum Exemption {
-    JPA_CHANGE_WITHOUT_TRANSACTION("concepts/differences.md", "A callee's JPA changes need its own `@Transactional`"),
-    LAZY_LOAD_WITHOUT_TRANSACTION("concepts/differences.md", "A lazy load needs `@Transactional` or open-in-view"),
-    WRITE_IN_READ_ONLY_TRANSACTION("concepts/differences.md", "A callee's `readOnly` applies"),
-    UNCOMMITTED_WRITE("using/transactions.md", "A write or lock that is closed without a commit aborts"),
-    CALL_BACK_SHARES_ENTITIES("concepts/differences.md", "A call back does not see unflushed JPA changes"),
-    CALL_BACK_OUTDATES_ENTITIES("using/transactions.md", "the starter refuses the context's later updates"),
-    JPA_DUPLICATE_KEY("concepts/differences.md", "JPA flushes at the end of each local transaction"),
-    READ_OF_A_LISTENERS_WRITE(
-            "concepts/differences.md", "A callee's `BEFORE_COMMIT` listener runs when its own work ends"),
-    CHANGE_WITHOUT_EVICTION("using/events-and-caches.md", "store nothing that the transaction may have written");
-
-    final String page;
-    final String line;
-
-    Exemption(String page, String line) {
-        this.page = page;
-        this.line = line;
-    }
+    /** A callee has its own persistence context, so its JPA changes need its own {@code @Transactional}. */
+    JPA_CHANGE_WITHOUT_TRANSACTION,
+    /** For the same reason, its lazy loads need {@code @Transactional} or open-in-view. */
+    LAZY_LOAD_WITHOUT_TRANSACTION,
+    /** A callee's {@code readOnly} applies, where a monolith would join the caller's writable transaction. */
+    WRITE_IN_READ_ONLY_TRANSACTION,
+    /** A write that is closed without a commit cannot be undone alone, so it aborts the transaction. */
+    UNCOMMITTED_WRITE,
+    /** A call back has another persistence context, which lacks the caller's unflushed changes. */
+    CALL_BACK_SHARES_ENTITIES,
+    /** The caller's entities miss the writes of a call back, so their later updates are refused. */
+    CALL_BACK_OUTDATES_ENTITIES,
+    /** JPA flushes at the end of each local transaction, so a duplicate key fails earlier. */
+    JPA_DUPLICATE_KEY,
+    /** A callee's {@code BEFORE_COMMIT} listener runs when its own work ends, so later calls see its writes. */
+    READ_OF_A_LISTENERS_WRITE,
+    /** A cache stores nothing that the transaction may have written, so it keeps other values than a monolith's. */
+    CHANGE_WITHOUT_EVICTION;
 
     boolean applies(Single single, Place place, Set<Single> earlier) {
         Action action = single.action();

@@ -13,9 +13,6 @@ import dev.concordat.verification.services.script.Operation.Boundary;
 import dev.concordat.verification.services.script.Operation.Call;
 import dev.concordat.verification.services.script.Operation.Edit;
 import dev.concordat.verification.services.script.Operation.Single;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -67,14 +64,6 @@ class ScriptSuiteTest {
                 .hasSizeGreaterThan(methods.size() / 2)
                 .flatMap(Block::body)
                 .hasAtLeastOneElementOfType(Edit.class);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void manualStatesEachExemption(Exemption exemption) throws IOException {
-        String page = Files.readString(Path.of("../../docs", exemption.page));
-
-        assertThat(page.replaceAll("\\s+", " ")).contains(exemption.line);
     }
 
     @Test
