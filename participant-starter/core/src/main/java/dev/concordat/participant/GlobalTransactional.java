@@ -36,7 +36,10 @@ public @interface GlobalTransactional {
     /** A label for logs, and the scope of idempotency keys. Defaults to the class and method name. */
     String name() default "";
 
-    /** The time allowed until the decision, as {@code 30s} or {@code PT30S}. Defaults to {@code concordat.timeout}. */
+    /**
+     * The time allowed until the decision, as {@code 30s} or {@code PT30S}. Defaults to {@code concordat.timeout}. Like the other
+     * durations, it may be a property placeholder, such as <code>${approval.timeout:72h}</code>.
+     */
     String timeout() default "";
 
     /** How to treat an existing global transaction. */

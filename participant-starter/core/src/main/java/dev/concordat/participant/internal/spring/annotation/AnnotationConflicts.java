@@ -20,10 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotationSelectors;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Reports every {@code @GlobalTransactional} that can never work, or whose attributes are ignored. */
@@ -35,10 +37,12 @@ final class AnnotationConflicts {
 
     private final Set<String> withoutLocalTransaction = new TreeSet<>();
     private final LocalTransactionCheck localTransactions;
+    private final DurationAttributes durations;
 
     private record Conflict(String location, String problem) {}
 
-    AnnotationConflicts(LocalTransactionCheck localTransactions) {
+    AnnotationConflicts(LocalTransactionCheck localTransactions, DurationAttributes durations) {
+        this.durations = durations;
         this.localTransactions = localTransactions;
     }
 
@@ -107,22 +111,17 @@ final class AnnotationConflicts {
             addFailureOf(location, () -> OptionRules.conflicts(options(annotation))
                     .forEach(problem -> found.add(new Conflict(location, problem))));
             addFailureOf(location, () -> rejectOverriddenAttributes(element));
-            checkUnit(location, "timeout", annotation.timeout());
-            checkUnit(location, "lockWait", annotation.lockWait());
-            checkUnit(location, "awaitCompletion", annotation.awaitCompletion());
-            if (annotation.toString().contains("${")) {
-                found.add(new Conflict(
-                        location, "Property placeholders are not resolved. Use constants, or the template"));
-            }
+            AnnotationUtils.getAnnotationAttributes(annotation)
+                    .forEach((name, value) -> addFailureOf(location, () -> checkAttribute(name, value)));
         }
     }
 
-    private void checkUnit(String location, String attribute, String value) {
-        if (value.matches("\\+?0*[1-9][0-9]*")) {
-            found.add(new Conflict(
-                    location,
-                    attribute + " = \"" + value + "\" means " + value + " milliseconds. Write " + value
-                            + "s for seconds or " + value + "ms for milliseconds"));
+    private void checkAttribute(String name, Object value) {
+        if (DurationAttributes.NAMES.contains(name)) {
+            var unused = durations.parse(name, (String) value);
+        } else if (ObjectUtils.nullSafeToString(value).contains("${")) {
+            throw new IllegalArgumentException("Property placeholders are not resolved in " + name
+                    + ", only in durations. Use a constant, or the template");
         }
     }
 
@@ -158,9 +157,9 @@ final class AnnotationConflicts {
     }
 
     /** The values of the expressions do not matter to the rules. */
-    private static GlobalTransactionOptions options(GlobalTransactional annotation) {
+    private GlobalTransactionOptions options(GlobalTransactional annotation) {
         GlobalTransactionOptions options =
-                GlobalTransactionalSource.options(annotation, "").withLocks(annotation.locks());
+                GlobalTransactionalSource.options(annotation, "", durations).withLocks(annotation.locks());
         if (!annotation.idempotencyKey().isEmpty()) {
             options = options.withIdempotencyKey("any");
         }

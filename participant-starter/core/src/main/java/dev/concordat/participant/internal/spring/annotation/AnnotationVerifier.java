@@ -51,7 +51,8 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
 
     @Override
     public void afterSingletonsInstantiated() {
-        AnnotationConflicts conflicts = new AnnotationConflicts(localTransactions);
+        AnnotationConflicts conflicts =
+                new AnnotationConflicts(localTransactions, new DurationAttributes(beans::resolveEmbeddedValue));
         for (String name : beans.getBeanDefinitionNames()) {
             if (!beans.getBeanDefinition(name).isAbstract()) {
                 verifyDefinition(name, conflicts);
@@ -91,7 +92,8 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
             return;
         }
         Class<?> userClass = ClassUtils.getUserClass(type);
-        AnnotationConflicts conflicts = new AnnotationConflicts(localTransactions);
+        AnnotationConflicts conflicts =
+                new AnnotationConflicts(localTransactions, new DurationAttributes(beans::resolveEmbeddedValue));
         for (Method method : methodsOf(userClass)) {
             AnnotationPlacement.check(method, bean, false);
             if (beans.containsBeanDefinition(name)) {

@@ -13,6 +13,7 @@ import org.springframework.aop.support.AbstractPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 
@@ -27,7 +28,7 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
     private static final String TRANSACTION_ADVISOR_BEAN =
             "org.springframework.transaction.config.internalTransactionAdvisor";
 
-    private final transient GlobalTransactionalSource source = new GlobalTransactionalSource();
+    private final transient GlobalTransactionalSource source = new GlobalTransactionalSource(this::resolvePlaceholders);
     private final transient Pointcut pointcut = methodsWith(attributes -> true);
     private final transient Advice advice;
     private transient @Nullable BeanFactory beans;
@@ -43,6 +44,10 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
                 ? List.of()
                 : beans.getBeanProvider(TransactionAttributeSource.class).stream()
                         .toList();
+    }
+
+    private @Nullable String resolvePlaceholders(String text) {
+        return beans instanceof ConfigurableBeanFactory configurable ? configurable.resolveEmbeddedValue(text) : text;
     }
 
     /** Matches the methods that resume a saga. */

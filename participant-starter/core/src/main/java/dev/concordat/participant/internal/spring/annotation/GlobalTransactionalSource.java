@@ -4,18 +4,18 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactional;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringValueResolver;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Finds the {@code @GlobalTransactional} options of a method. The search order is that of {@code @Transactional}: the
@@ -25,15 +25,24 @@ final class GlobalTransactionalSource {
 
     private final ConcurrentMap<MethodClassKey, Optional<Attributes>> cache = new ConcurrentHashMap<>();
 
-    /** The attributes of an annotation. Lock names depend on the arguments, so the options have none. */
+    private final DurationAttributes durations;
+
+    GlobalTransactionalSource(StringValueResolver placeholders) {
+        this.durations = new DurationAttributes(placeholders);
+    }
+
+    /**
+     * The attributes of an annotation. Lock names depend on the arguments, so the options have none. The options are read on first
+     * use, because Spring AOT matches pointcuts in the build, where placeholders have no values.
+     */
     record Attributes(
-            GlobalTransactionOptions options,
+            Supplier<GlobalTransactionOptions> options,
             LockExpressions locks,
             @Nullable KeyExpression key,
             @Nullable ResumeExpression resume) {
 
         GlobalTransactionOptions forCall(Object target, @Nullable Object[] arguments) {
-            GlobalTransactionOptions keyed = key == null ? options : key.apply(options, target, arguments);
+            GlobalTransactionOptions keyed = key == null ? options.get() : key.apply(options.get(), target, arguments);
             if (resume != null) {
                 keyed = keyed.withResume(resume.evaluate(target, arguments));
             }
@@ -54,11 +63,12 @@ final class GlobalTransactionalSource {
         return cache.values().stream().flatMap(Optional::stream).anyMatch(found -> found.key() != null);
     }
 
-    private static Optional<Attributes> read(Method called, Class<?> type) {
+    private Optional<Attributes> read(Method called, Class<?> type) {
         Method method = AopUtils.getMostSpecificMethod(called, type);
         return Optional.ofNullable(annotationOf(called, type))
                 .map(annotation -> new Attributes(
-                        options(annotation, type.getSimpleName() + "." + method.getName()),
+                        SingletonSupplier.of(() ->
+                                options(annotation, type.getSimpleName() + "." + method.getName(), durations))::obtain,
                         LockExpressions.parse(method, annotation.locks()),
                         KeyExpression.parse(annotation, method, type),
                         ResumeExpression.parse(method, annotation.resume())));
@@ -84,7 +94,8 @@ final class GlobalTransactionalSource {
     }
 
     /** Returns the options that do not depend on the arguments of a call. */
-    static GlobalTransactionOptions options(GlobalTransactional annotation, String defaultName) {
+    static GlobalTransactionOptions options(
+            GlobalTransactional annotation, String defaultName, DurationAttributes durations) {
         String name = annotation.name().isEmpty() ? defaultName : annotation.name();
         GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS
                 .withName(name)
@@ -95,19 +106,21 @@ final class GlobalTransactionalSource {
                 .withTolerateUncomparedArguments(annotation.tolerateUncomparedArguments())
                 .withOnFailure(annotation.onFailure())
                 .withPrepare(annotation.prepare());
-        options = with(options, annotation.timeout(), GlobalTransactionOptions::withTimeout);
-        options = with(options, annotation.lockWait(), GlobalTransactionOptions::withLockWait);
-        options = with(options, annotation.awaitCompletion(), GlobalTransactionOptions::withAwaitCompletion);
+        options = durations
+                .parse("timeout", annotation.timeout())
+                .map(options::withTimeout)
+                .orElse(options);
+        options = durations
+                .parse("lockWait", annotation.lockWait())
+                .map(options::withLockWait)
+                .orElse(options);
+        options = durations
+                .parse("awaitCompletion", annotation.awaitCompletion())
+                .map(options::withAwaitCompletion)
+                .orElse(options);
         if (annotation.saga()) {
             options = options.withSaga();
         }
         return annotation.snapshot().length == 0 ? options : options.withSnapshot(annotation.snapshot());
-    }
-
-    private static GlobalTransactionOptions with(
-            GlobalTransactionOptions options,
-            String duration,
-            BiFunction<GlobalTransactionOptions, Duration, GlobalTransactionOptions> setter) {
-        return duration.isEmpty() ? options : setter.apply(options, DurationStyle.detectAndParse(duration));
     }
 }

@@ -38,8 +38,8 @@ class AnnotatedCallTest {
 
     private final Desk desk = new Desk();
     private final RecordingTemplate template = new RecordingTemplate();
-    private final GlobalTransactionalInterceptor interceptor =
-            new GlobalTransactionalInterceptor(new GlobalTransactionalSource(), () -> template, ApplicationRules.NONE);
+    private final GlobalTransactionalInterceptor interceptor = new GlobalTransactionalInterceptor(
+            new GlobalTransactionalSource(text -> text), () -> template, ApplicationRules.NONE);
 
     @SuppressWarnings("unused")
     static class Desk {
@@ -227,7 +227,7 @@ class AnnotatedCallTest {
         Mockito.when(call.getMethod()).thenReturn(method("book"));
 
         assertThatThrownBy(() -> new GlobalTransactionalInterceptor(
-                                new GlobalTransactionalSource(), () -> refusing, ApplicationRules.NONE)
+                                new GlobalTransactionalSource(text -> text), () -> refusing, ApplicationRules.NONE)
                         .invoke(call))
                 .hasMessage("not begun");
     }

@@ -46,9 +46,9 @@ class AnnotationLookupTest {
     static class SaidDuck extends Bird implements Swimming {}
 
     private static Optional<String> name(Class<?> declaring, String method, Class<?> type) throws Exception {
-        return new GlobalTransactionalSource()
+        return new GlobalTransactionalSource(text -> text)
                 .attributes(declaring.getMethod(method), type)
-                .map(GlobalTransactionalSource.Attributes::options)
+                .map(attributes -> attributes.options().get())
                 .map(GlobalTransactionOptions::name);
     }
 
@@ -67,7 +67,8 @@ class AnnotationLookupTest {
 
     @Test
     void methodsOfObjectAreNeverMatched() throws Exception {
-        assertThat(new GlobalTransactionalSource().attributes(Object.class.getMethod("toString"), Said.class))
+        assertThat(new GlobalTransactionalSource(text -> text)
+                        .attributes(Object.class.getMethod("toString"), Said.class))
                 .isEmpty();
     }
 
