@@ -2,12 +2,15 @@ package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
 import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown at the initiator when its transaction was aborted to break a deadlock. Nothing was committed, so the work can be
  * retried in a new transaction. It is a {@code TransientDataAccessException}, like a deadlock within one database. The
  * message names the transactions, services and tables of the cycle.
  */
+@ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
 public class GlobalDeadlockException extends PessimisticLockingFailureException {
 
     private static final long serialVersionUID = 1L;

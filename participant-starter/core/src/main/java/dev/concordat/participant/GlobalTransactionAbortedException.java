@@ -3,11 +3,14 @@ package dev.concordat.participant;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.AbortPrefix;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown when the global transaction aborted. None of its branches is or will be committed, so the work can be retried
  * in a new transaction.
  */
+@ResponseStatus(HttpStatus.CONFLICT)
 public class GlobalTransactionAbortedException extends GlobalTransactionException {
 
     private static final long serialVersionUID = 1L;

@@ -1,8 +1,11 @@
 package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /** Thrown when a saga cannot be resumed, aborted or looked up. Nothing has run or changed. */
+@ResponseStatus(HttpStatus.CONFLICT)
 public class SagaNotSuspendedException extends GlobalTransactionException {
 
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,8 @@
 package dev.concordat.participant;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown when a consistent read cannot take its snapshot or loses it, for example during a failover or after a database
@@ -8,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see GlobalTransactional#snapshot()
  */
+@ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
 public class SnapshotUnavailableException extends BranchRefusedException {
 
     private static final long serialVersionUID = 1L;

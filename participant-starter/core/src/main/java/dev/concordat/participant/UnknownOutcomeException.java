@@ -2,6 +2,8 @@ package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown when the commit request got no usable response in time. The transaction will commit everywhere or abort
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Without one, query {@code GET /v1/transactions/{id}} on any coordinator with {@link #transaction()}, and retry only
  * if the transaction aborted.
  */
+@ResponseStatus(HttpStatus.GATEWAY_TIMEOUT)
 public class UnknownOutcomeException extends GlobalTransactionException {
 
     private static final long serialVersionUID = 1L;

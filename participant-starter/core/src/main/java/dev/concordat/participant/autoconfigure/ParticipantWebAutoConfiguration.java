@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.adapter.servlet.AuthenticationBoundary;
 import dev.concordat.participant.internal.adapter.servlet.BranchContextFilter;
 import dev.concordat.participant.internal.adapter.servlet.ConnectionDrainFilter;
+import dev.concordat.participant.internal.adapter.servlet.ExceptionStatusResolver;
 import dev.concordat.participant.internal.adapter.servlet.NoParticipantFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalFilter;
 import dev.concordat.participant.internal.adapter.servlet.RefusalResolver;
@@ -148,6 +149,12 @@ class ParticipantWebAutoConfiguration {
     @ConditionalOnMissingBean
     RefusalResolver concordatRefusalResolver() {
         return new RefusalResolver();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    ExceptionStatusResolver.Registration concordatExceptionStatuses() {
+        return new ExceptionStatusResolver.Registration();
     }
 
     /** Also precedes the application's filters of the highest precedence. */

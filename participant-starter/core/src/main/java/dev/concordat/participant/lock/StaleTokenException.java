@@ -1,8 +1,11 @@
 package dev.concordat.participant.lock;
 
 import org.springframework.dao.NonTransientDataAccessException;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /** Thrown when a later holder of a lock has already written. The caller has lost the lock, and its transaction must roll back. */
+@ResponseStatus(HttpStatus.CONFLICT)
 public class StaleTokenException extends NonTransientDataAccessException {
 
     private static final long serialVersionUID = 1L;
