@@ -45,6 +45,9 @@ public final class ClusterContact {
     /** The first registration has not been attempted. */
     private record Unregistered() implements State {}
 
+    /** No registration has reached a coordinator, so there is probably none. */
+    private record Absent(String problem) implements State {}
+
     /** The coordinators deny this instance, or would deliver its orders to instances that cannot execute them. */
     private record Rejected(String reason) implements State {}
 
@@ -77,6 +80,16 @@ public final class ClusterContact {
             restoreCutoff = clock.instant().plus(closedFor).plus(MAX_CLOCK_SKEW);
         }
         state = isPositive(closedFor) ? new Closed(nanoClock.getAsLong() + closedFor.toNanos()) : new Open();
+    }
+
+    /** Records that no node took the registration. That is tolerated as an outage only if one may have taken an earlier one. */
+    void onUndelivered(String problem) {
+        State previous = state;
+        if (isPositive(outageTimeout) && (previous instanceof Unregistered || previous instanceof Absent)) {
+            state = new Absent(problem);
+        } else {
+            onUnreachable();
+        }
     }
 
     /**
@@ -139,6 +152,10 @@ public final class ClusterContact {
         State current = state;
         if (current instanceof Rejected rejected) {
             return rejected.reason();
+        }
+        if (current instanceof Absent absent) {
+            return "this instance has not reached a coordinator since its start (" + absent.problem()
+                    + "). On a developer's machine, the test kit's DevelopmentCoordinator can replace one; see docs/using/test-kit.md";
         }
         if (current instanceof Closed closed) {
             Duration remaining = Duration.ofNanos(closed.until() - nanoClock.getAsLong());

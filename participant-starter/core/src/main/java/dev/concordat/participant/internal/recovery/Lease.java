@@ -148,6 +148,8 @@ public final class Lease {
         } else if (reply.kind() == Kind.DENIED) {
             contact.onRejected("the coordinators do not accept this instance, so it could not finish a branch: "
                     + reply.problem());
+        } else if (reply.undelivered()) {
+            contact.onUndelivered(reply.problem());
         } else {
             contact.onUnreachable();
         }

@@ -70,8 +70,19 @@ class ClusterContactTest {
     }
 
     @Test
+    void rejectsBranchesImmediatelyIfNoCoordinatorWasEverReached() {
+        contact.onUndelivered("no connection");
+        assertThat(contact.refusal()).contains("has not reached a coordinator since its start (no connection)");
+
+        contact.onRegistered(Duration.ZERO);
+        contact.onUndelivered("no connection");
+        assertThat(contact.refusal()).isNull();
+    }
+
+    @Test
     void zeroLimitNeverRejectsBranchesForAnOutage() {
         ClusterContact longTimeout = new ClusterContact(Duration.ZERO, () -> {}, () -> now, () -> wall);
+        longTimeout.onUndelivered("no connection");
         longTimeout.onUnreachable();
         advance(100_000);
 

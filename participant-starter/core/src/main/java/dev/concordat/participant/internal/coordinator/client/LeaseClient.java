@@ -40,7 +40,12 @@ public final class LeaseClient {
             String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
         RequestResult reply = transport.send("PUT", path(participant, instance), json.write(lease), budget);
         if (!(reply instanceof RequestResult.Responded response)) {
-            return LeaseReply.failed(reply.toString(), LeaseReply.Kind.UNREACHABLE);
+            return new LeaseReply(
+                    reply.toString(),
+                    Duration.ZERO,
+                    LeaseReply.Kind.UNREACHABLE,
+                    null,
+                    reply instanceof RequestResult.NotDelivered);
         }
         if (response.status() != OK) {
             return refusal(ResponseBodies.decision(response));
@@ -56,7 +61,8 @@ public final class LeaseClient {
                 null,
                 parse(body.path("closedFor"), Duration::parse).orElse(Duration.ZERO),
                 LeaseReply.Kind.REGISTERED,
-                parse(body.path("expiresAt"), Instant::parse).orElse(null));
+                parse(body.path("expiresAt"), Instant::parse).orElse(null),
+                false);
     }
 
     private static LeaseReply refusal(DecisionResponse problem) {

@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the coordinators cannot deliver to the instance; null if they can
  * @param closedFor how long they make no new decisions because they were restored from a backup; normally zero
  * @param expiresAt the end of the lease in the cluster's time, if known
+ * @param undelivered whether every node refused the connection or the request, as opposed to responding too slowly
  */
 public record LeaseReply(
         @Nullable String problem,
         Duration closedFor,
         Kind kind,
-        @Nullable Instant expiresAt) {
+        @Nullable Instant expiresAt,
+        boolean undelivered) {
 
     /** How the coordinators handled the request. */
     public enum Kind {
@@ -32,6 +34,6 @@ public record LeaseReply(
     }
 
     static LeaseReply failed(String problem, Kind kind) {
-        return new LeaseReply(problem, Duration.ZERO, kind, null);
+        return new LeaseReply(problem, Duration.ZERO, kind, null, false);
     }
 }

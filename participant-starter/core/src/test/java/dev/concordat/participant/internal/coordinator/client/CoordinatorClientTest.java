@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CoordinatorClientTest {
 
-    private static final LeaseReply GIVEN = new LeaseReply(null, Duration.ZERO, LeaseReply.Kind.REGISTERED, null);
+    private static final LeaseReply GIVEN =
+            new LeaseReply(null, Duration.ZERO, LeaseReply.Kind.REGISTERED, null, false);
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
     private static final TransactionId ID = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
@@ -195,7 +196,7 @@ class CoordinatorClientTest {
     void restoredCoordinatorsReportHowLongTheyDecideNothing() {
         coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"PT4M\"}"));
         assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET))
-                .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4), LeaseReply.Kind.REGISTERED, null));
+                .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4), LeaseReply.Kind.REGISTERED, null, false));
 
         coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"soon\"}"));
         assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
