@@ -38,7 +38,7 @@ public final class SlotCapacity {
         Map<String, Demand> servers = new HashMap<>();
         for (DatabaseEntry entry : members) {
             DatabaseStatus status = entry.checker().lastStatus();
-            if (status != null && status.slots() > 0) {
+            if (status != null) {
                 Demand demand = new Demand(entry.source(), entry.connections().applicationPoolSize(), status.slots());
                 entry.database()
                         .metadata()
@@ -54,6 +54,14 @@ public final class SlotCapacity {
     }
 
     private void warn(Demand demand) {
+        if (demand.slots() == 0) {
+            LOG.warn(
+                    "max_prepared_transactions is 0, so only @TccBranch methods can write in a global transaction, and any other"
+                            + " write aborts it. For those writes, set it to 200 in postgresql.conf and restart PostgreSQL,"
+                            + " dataSources={}",
+                    demand.sources());
+            return;
+        }
         LOG.warn(
                 "max_prepared_transactions is too low for the connection pools, so branches will wait for a slot or be"
                         + " rejected as overloaded. In postgresql.conf, set it to at least the sum of the pool sizes of"

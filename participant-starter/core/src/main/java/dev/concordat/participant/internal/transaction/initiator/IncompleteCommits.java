@@ -55,8 +55,9 @@ public final class IncompleteCommits {
         if (warned.tryAcquire(participant)) {
             LOG.warn(
                     "A global transaction is committed, but its method returned before a participant confirmed the commit."
-                            + " Until it does, its database shows the old data. Check the participant's health and log, or"
-                            + " raise concordat.await-completion, participant={}, transaction={}, waited={}, sinceLastWarning={}",
+                            + " Either its writes are not visible yet, or the confirm handler of its @TccBranch has not succeeded. The"
+                            + " commit is retried, and the outbox does not wait for it. Check the participant's health and log, or"
+                            + " raise concordat.await-completion if it is only slow, participant={}, transaction={}, waited={}, sinceLastWarning={}",
                     participant,
                     transaction,
                     waited,

@@ -49,6 +49,14 @@ class SlotCapacityTest {
     }
 
     @Test
+    void warnsOnceThatAServerWithoutSlotsServesOnlyTcc(CapturedOutput output) {
+        capacity.check(List.of(pool("a", 10, 0, 1)));
+        capacity.check(List.of(pool("a", 10, 0, 1)));
+
+        assertThat(output.getOut()).containsOnlyOnce("max_prepared_transactions is 0, so only @TccBranch methods");
+    }
+
+    @Test
     void warnsWhenTheReserveTakesEverySlot(CapturedOutput output) {
         capacity.check(List.of(pool("a", 2, 2, 1)));
 
